@@ -62,6 +62,7 @@ final class CopyFailover {
         if (!volume.record().isRecovering()) {
             byAccess.getOrDefault(false, List.of()).forEach(pod -> evict(pod, volume));
         }
+        pods.stream().filter(pod -> isDrained(pod, volume)).forEach(context.api()::deleteNow);
         return placement;
     }
 
@@ -69,6 +70,21 @@ final class CopyFailover {
     private String destination(Pod pod, ReplicatedVolume volume) {
         String node = pod.getSpec().getNodeName();
         return PodState.isDeleting(pod) ? drainTarget(node, volume).orElse(node) : node;
+    }
+
+    /** Its containers have ended, so a StatefulSet can replace it while the kubelet still removes the sandbox. */
+    private boolean isDrained(Pod pod, ReplicatedVolume volume) {
+        return PodState.isDeleting(pod)
+                && PodState.isFinished(pod)
+                && PodState.isScheduled(pod)
+                && !Long.valueOf(0).equals(pod.getMetadata().getDeletionGracePeriodSeconds())
+                && Stream.of(
+                                pod.getStatus().getInitContainerStatuses(),
+                                pod.getStatus().getContainerStatuses())
+                        .flatMap(List::stream)
+                        .allMatch(container -> container.getState() != null
+                                && container.getState().getRunning() == null)
+                && drainTarget(pod.getSpec().getNodeName(), volume).isPresent();
     }
 
     /** A drain's move continues between the removal of a pod and the scheduling of its replacement. */

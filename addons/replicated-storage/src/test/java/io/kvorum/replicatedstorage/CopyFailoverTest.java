@@ -2,6 +2,7 @@ package io.kvorum.replicatedstorage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.ContainerStateRunning;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -119,11 +120,6 @@ class CopyFailoverTest {
 
     @Test
     void onlyPodsThatAControllerReplacesAreDeletedFromAStaleNode() {
-        api.createIfAbsent(new NamespaceBuilder()
-                .withNewMetadata()
-                .withName("default")
-                .endMetadata()
-                .build());
 
         after(
                 0,
@@ -160,6 +156,33 @@ class CopyFailoverTest {
         assertThat(after(0, volume(owner, peer, state), pod).podNode()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "cordoned, Succeeded, false, 0",
+        "cordoned, Failed, true, 1",
+        "cordoned, Running, true, 1",
+        "spare, Succeeded, false, 1"
+    })
+    void aDrainedPodIsDeletedOnceItsContainersHaveEnded(String node, String phase, boolean isRunning, int remaining) {
+        Pod pod = new PodBuilder(pod("db-0", node, true))
+                .editMetadata()
+                .withDeletionTimestamp("2026-01-01T00:00:00Z")
+                .endMetadata()
+                .editOrNewStatus()
+                .withPhase(phase)
+                .addNewContainerStatus()
+                .withNewState()
+                .withRunning(isRunning ? new ContainerStateRunning() : null)
+                .endState()
+                .endContainerStatus()
+                .endStatus()
+                .build();
+
+        after(0, volume(node, "a", Copy.State.CURRENT), pod);
+
+        assertThat(api.client().pods().inNamespace("default").list().getItems()).hasSize(remaining);
+    }
+
     @Test
     void anUnusedVolumeStaysOnACordonedNode() {
         assertThat(after(0, volume("cordoned", "a", Copy.State.CURRENT)).podNode())
@@ -167,6 +190,11 @@ class CopyFailoverTest {
     }
 
     private Pod pod(String name, String node, boolean hasController) {
+        api.createIfAbsent(new NamespaceBuilder()
+                .withNewMetadata()
+                .withName("default")
+                .endMetadata()
+                .build());
         return api.create(new PodBuilder()
                 .withNewMetadata()
                 .withNamespace("default")
