@@ -158,6 +158,7 @@ public record ContainerdSettings(
                 [plugins."io.containerd.cri.v1.runtime".cni]
                   %s
                   conf_dir = "%s"
+                  use_internal_loopback = true
                 """.formatted(
                         (hasOneDirectory ? "bin_dir = \"%s\"" : "bin_dirs = [\"%s\"]").formatted(cni.plugins()),
                         cni.configurations());

@@ -284,7 +284,9 @@ final class PodWorker {
                 return plan.wakeAt();
             }
             for (Action action : plan.actions()) {
-                execute(action, situation);
+                if (!plan.isStopBeforeRemoval(action) || !context.cri().isContainerd()) {
+                    execute(action, situation);
+                }
             }
         }
         return Optional.of(context.clock().instant().plus(RETRY));

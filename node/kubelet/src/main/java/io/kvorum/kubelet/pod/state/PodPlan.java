@@ -72,6 +72,11 @@ public record PodPlan(List<Action> actions, Optional<Instant> wakeAt) {
         return new PodPlan(planning.actions, planning.wakeAt);
     }
 
+    /** Returns true for a stop that containerd would repeat when it removes the sandbox, with all calls of the CNI plugins. */
+    public boolean isStopBeforeRemoval(Action action) {
+        return action instanceof Action.StopSandbox stop && actions.contains(new Action.RemoveSandbox(stop.id()));
+    }
+
     /** Identifies a wait that affects the whole pod, such as for volumes or the network. */
     public static final String WHOLE_POD = "";
 

@@ -94,7 +94,9 @@ class PodPlanTest {
                 .exited("i", 0, 1)
                 .plan();
 
-        assertThat(plan.actions()).containsExactly(new Action.StopSandbox("sandbox-0"));
+        assertThat(plan.actions())
+                .containsExactly(new Action.StopSandbox("sandbox-0"))
+                .noneMatch(plan::isStopBeforeRemoval);
     }
 
     @Test
@@ -178,6 +180,9 @@ class PodPlanTest {
                         new Action.RemoveSandbox("sandbox-0"),
                         new Action.TearDown(),
                         new Action.Conclude());
+        assertThat(none.plan().actions())
+                .filteredOn(none.plan()::isStopBeforeRemoval)
+                .containsExactly(new Action.StopSandbox("sandbox-0"));
     }
 
     @Test
