@@ -82,10 +82,15 @@ final class CopyWorker implements AutoCloseable {
         Optional<LocalCopy> local = records.volume().or(records::stored).map(this::local);
         try {
             if (local.isPresent()) {
-                local.get().checkIsolation();
+                local.get().checkDevice();
             }
-            if (isOutdated.getAndSet(false)) {
+            Optional<HangRecovery> due = local.map(LocalCopy::recovery).filter(HangRecovery::isRebootDue);
+            // The volume needs the arbiter after a reboot, so the arbiter must respond now.
+            if (isOutdated.getAndSet(false) || due.isPresent()) {
                 records.refresh();
+            }
+            if (due.isPresent()) {
+                due.get().reboot(records.volume().map(ReplicatedVolume::record), directory.id());
             }
             Optional<ReplicatedVolume> before = records.volume();
             isOrphan = before.isEmpty();

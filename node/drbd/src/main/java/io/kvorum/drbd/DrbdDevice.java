@@ -178,6 +178,11 @@ final class DrbdDevice {
         return Files.size(runtime.resolve("resynchronizations"));
     }
 
+    /** Returns true if the helper has seen this device freeze after the loss of its link. */
+    boolean hasLostLink() {
+        return Files.exists(runtime.resolve("lost-link"));
+    }
+
     boolean isNoted(long count) throws IOException {
         return count == 0 || Files.readString(runtime.resolve("noted")).equals(Long.toString(count));
     }

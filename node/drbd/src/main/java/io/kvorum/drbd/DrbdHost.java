@@ -24,6 +24,16 @@ public record DrbdHost(
         Function<String, Optional<Node>> nodes,
         LocalPathRoots localPaths,
         boolean usesWireGuard) {
+    /** A Node with this label is never rebooted, unless the value is {@code true}. */
+    static final String AUTOMATIC_REBOOT = "kvorum.io/automatic-reboot";
+
+    /** Returns false while the Node is unknown. */
+    boolean allowsReboot() {
+        return nodes.apply(node)
+                .map(own -> own.getMetadata().getLabels().getOrDefault(AUTOMATIC_REBOOT, "true"))
+                .equals(Optional.of("true"));
+    }
+
     /** Returns empty while a node or its address is unknown. */
     Optional<ReplicationLink> linkTo(String peer, int port, String secret) {
         return address(node)

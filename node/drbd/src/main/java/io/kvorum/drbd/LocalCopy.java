@@ -38,7 +38,6 @@ final class LocalCopy {
     private static final Duration ISOLATION_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration FIRST_SYNCHRONIZATION = Duration.ofSeconds(30);
-    private static final Duration HANG_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STABLE = Duration.ofSeconds(10);
     private static final Backoff REPETITION = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
@@ -48,12 +47,12 @@ final class LocalCopy {
     private final VolumeFileSystem fileSystem;
     private final Operations operations;
     private final CopyMaintenance maintenance;
+    private final HangRecovery recovery;
     private final Stopwatch disconnected = new Stopwatch();
     private final Stopwatch connecting = new Stopwatch();
     private final Stopwatch frozen = new Stopwatch();
     private final Stopwatch mounted = new Stopwatch();
     private final Stopwatch stable = new Stopwatch();
-    private final Stopwatch hung = new Stopwatch();
     /** Attaching and connecting succeed even if the disk or the handshake fails right afterwards, so their repetition is limited too. */
     private final Map<Action, Repetition> repetitions = new EnumMap<>(Action.class);
 
@@ -74,15 +73,26 @@ final class LocalCopy {
         this.fileSystem = fileSystem;
         this.operations = new Operations(fileSystem.volume(), wake);
         this.maintenance = new CopyMaintenance(host, fileSystem, operations);
+        this.recovery = new HangRecovery(host, fileSystem.volume(), device);
+    }
+
+    HangRecovery recovery() {
+        return recovery;
     }
 
     int minor() {
         return device.minor();
     }
 
-    /** Stops the pods of a volume that has been frozen for too long, and lets them start when the link returns. Needs no arbiter. */
-    void checkIsolation() throws IOException {
-        Optional<DeviceState> state = device.status().map(DeviceStatus::state);
+    /** Runs the checks that need no arbiter. */
+    void checkDevice() throws IOException {
+        Optional<DeviceStatus> status = device.status();
+        recovery.request().observe(status.orElse(null));
+        checkIsolation(status.map(DeviceStatus::state));
+    }
+
+    /** Stops the pods of a volume that has been frozen for too long, and lets them start when the link returns. */
+    private void checkIsolation(Optional<DeviceState> state) throws IOException {
         if (frozen.hasHeld(state.filter(DeviceState::frozen).isPresent(), ISOLATION_TIMEOUT)) {
             frozen.reset();
             fileSystem.withdraw("this node reaches neither the other copy nor the cluster's quorum");
@@ -120,18 +130,16 @@ final class LocalCopy {
                 && self.isCurrent()
                 && status != null
                 && !status.state().isConnected();
-        boolean hasIdleRequests =
-                status != null && status.hasIdleRequests() && !status.state().frozen();
-        boolean isHung = hung.hasHeld(hasIdleRequests, HANG_TIMEOUT);
+        HungRequest hung = recovery.request();
         boolean isSettled = step.equals(CopyStep.WAIT)
-                && !hasIdleRequests
+                && hung.state() == HungRequest.State.NONE
                 && !awaitsOwner
                 && !operations.hasFailures()
                 && (isPublished || !plan.facts().contains(Fact.MOUNTED));
         var report = new CopyReport(
-                isHung ? Activity.HUNG : activity(seen),
+                hung.isHung() ? Activity.HUNG : activity(seen),
                 status == null ? 0 : status.percent(),
-                isHung ? "a request hangs in the kernel's DRBD; reboot this host" : operations.problem(),
+                hung.isHung() ? recovery.problem() : operations.problem(),
                 maintenance.results(volume.report(self.id()).results()));
         return new Outcome(report, isSettled, awaitsOwner);
     }

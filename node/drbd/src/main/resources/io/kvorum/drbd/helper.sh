@@ -10,6 +10,7 @@ case $1 in
   fence-peer)
     # Status 4 allows a promotion, which the arbiter has granted before. A primary that has lost its peer stays frozen until Kvorum resumes it.
     grep -q "^$number: cs:StandAlone ro:Secondary" /proc/drbd && exit 4
+    echo >"$device/lost-link"
     exit 1
     ;;
   before-resync-target) echo >>"$device/resynchronizations" ;;

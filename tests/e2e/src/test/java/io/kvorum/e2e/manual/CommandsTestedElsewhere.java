@@ -35,6 +35,7 @@ final class CommandsTestedElsewhere {
                         "k3s volume promote NAMESPACE/NAME --node NODE",
                         "k3s volume verify NAMESPACE/NAME")
                 .forEach(command -> reasons.put(command, "VolumeLifecycleTest runs it"));
+        reasons.put("kubectl label node NODE kvorum.io/automatic-reboot=false", "VolumeFaultsTest runs it");
         reasons.put("k3s ctr images import", "AgentsTest and PowerCutTest");
         reasons.put("./dev release", "creates the release that the lab hosts install");
         reasons.put("./dev release --url ADDRESS", "creates the release that the lab hosts install");

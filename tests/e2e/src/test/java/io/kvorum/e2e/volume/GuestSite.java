@@ -20,6 +20,8 @@ final class GuestSite extends ScriptedCluster {
     static final String CLAIM = "default/data-db-0";
     static final String COPIES = DATA + "/replicated";
     static final String SERVER_FLAGS = "--token secret --disable traefik,metrics-server ";
+    private static final String VARIABLES = "export JAVA_HOME=%s PATH=%2$s/bin:$PATH:%2$s/programs/bin"
+            .formatted(System.getProperty("java.home"), Distribution.DIRECTORY);
 
     private final String kernel = build("guest-kernel");
     private final String image = build("postgres-image");
@@ -64,7 +66,16 @@ final class GuestSite extends ScriptedCluster {
     void add(String host, String command) {
         commands.put(host, command);
         boot(host);
-        on(host, "mkdir -p %1$s/agent/images; ln -s %2$s %1$s/agent/images/; sync".formatted(DATA, image));
+        // A guest has one slow CPU, so its JVM omits the optimizing compiler.
+        on(host, """
+                mkdir -p %1$s/agent/images; ln -s %2$s %1$s/agent/images/
+                cat >/var/start <<'END'
+                %3$s
+                mv /var/log/kvorum /var/log/kvorum.1
+                KVORUM_JVM_OPTIONS=-XX:TieredStopAtLevel=1 setsid kvorum %4$s --prefer-bundled-bin >/var/log/kvorum 2>&1 &
+                END
+                sync
+                """.formatted(DATA, image, VARIABLES, command));
         startKvorum(host);
     }
 
@@ -76,7 +87,7 @@ final class GuestSite extends ScriptedCluster {
         }
     }
 
-    /** Starts a guest without Kvorum. */
+    /** Starts a guest, and Kvorum if it was added to that guest. */
     void boot(String host) {
         commands.putIfAbsent(host, "");
         lab.spawn(host, "guest", List.of(script("guest"), "boot", kernel));
@@ -86,15 +97,15 @@ final class GuestSite extends ScriptedCluster {
     void powerOn(String host) {
         lab.powerOn(host);
         boot(host);
-        startKvorum(host);
     }
 
-    /** A guest has one slow CPU, so its JVM omits the optimizing compiler. */
+    /** The guest runs the script at each boot too. */
     void startKvorum(String host) {
-        on(
-                host,
-                "mv /var/log/kvorum /var/log/kvorum.1 || true; KVORUM_JVM_OPTIONS=-XX:TieredStopAtLevel=1 setsid kvorum %s --prefer-bundled-bin >/var/log/kvorum 2>&1 &"
-                        .formatted(commands.get(host)));
+        on(host, "sh /var/start");
+    }
+
+    String bootId(String host) {
+        return on(host, "cat /proc/sys/kernel/random/boot_id");
     }
 
     void killKvorum(String host) {
@@ -103,10 +114,8 @@ final class GuestSite extends ScriptedCluster {
 
     @Override
     public Shell.Outcome attempt(String host, String script) {
-        String variables = "export JAVA_HOME=%s PATH=%2$s/bin:$PATH:%2$s/programs/bin\n"
-                .formatted(System.getProperty("java.home"), Distribution.DIRECTORY);
         return commands.containsKey(host)
-                ? lab.exec(host, LIMIT, script("guest"), "exec", variables + script)
+                ? lab.exec(host, LIMIT, script("guest"), "exec", VARIABLES + "\n" + script)
                 : super.attempt(host, script);
     }
 

@@ -78,25 +78,60 @@ class VolumeFaultsTest {
 
     @Test
     @Order(2)
-    void aFlushThatHangsInTheKernelIsReportedAndEndsWithAReboot() {
+    void aHostOnWhichAFlushHangsRebootsAndServesWithoutItsPeer() {
         String owner = site.owner();
+        String peer = site.peer();
+        String boot = site.bootId(owner);
+        site.run("kubectl label node %s kvorum.io/automatic-reboot=false".formatted(owner));
+        hangAFlush(owner);
+        LAB.powerOff(peer);
+        awaitMessage("reboot this host");
+
+        site.run("kubectl label node %s kvorum.io/automatic-reboot-".formatted(owner));
+
+        awaitMessage("this host will reboot");
+        ledger.awaitCommit(owner);
+        assertThat(site.bootId(owner)).isNotEqualTo(boot);
+        assertThat(site.on(owner, "cat /var/log/kvorum.1")).contains("rebooting this host");
+        site.powerOn(peer);
+        awaitRecovery();
+        assertThat(ledger.missing()).isEmpty();
+        site.assertCopiesEqual();
+    }
+
+    @Test
+    @Order(2)
+    void aPreviousOwnerOnWhichAFlushHangsRebootsAndGetsACurrentCopy() {
+        String owner = site.owner();
+        String peer = site.peer();
+        String boot = site.bootId(owner);
+        hangAFlush(owner);
+        LAB.cut(owner, peer, "h1");
+        ledger.awaitCommit(peer);
+
+        LAB.heal(owner);
+
+        site.awaitState(GuestSite.CLAIM, "Healthy");
+        assertThat(site.bootId(owner)).isNotEqualTo(boot);
+        awaitRecovery();
+        assertThat(ledger.missing()).isEmpty();
+        site.assertCopiesEqual();
+    }
+
+    /** Completes a flush on the disk while the device is suspended, as if the link had failed at that moment. */
+    private static void hangAFlush(String owner) {
         site.inVolume(
                 GuestSite.CLAIM,
                 "fsfreeze --freeze ..; dmsetup suspend --nolockfs copies; sync /dev/drbd17000 >/dev/null 2>&1 &");
         site.await(owner, "grep ' ap:1 ' /proc/drbd");
         site.on(owner, "drbdsetup-84 suspend-io 17000; dmsetup resume copies");
         site.await(owner, "grep ' lo:0 ' /proc/drbd");
-        LAB.cut(owner, site.peer());
+    }
 
+    private static void awaitMessage(String text) {
         site.until(
-                "the report",
-                () -> site.volume(GuestSite.CLAIM).path("message").asString("").contains("reboot this host"));
-
-        LAB.powerOff(owner);
-        site.powerOn(owner);
-        LAB.heal(owner);
-        awaitRecovery();
-        assertThat(ledger.missing()).isEmpty();
+                "the message '%s'".formatted(text),
+                () -> site.volume(GuestSite.CLAIM).path("message").asString("").contains(text));
     }
 
     @Test

@@ -1,0 +1,80 @@
+package io.kvorum.drbd;
+
+import io.kvorum.model.linux.Libc;
+import io.kvorum.network.Command;
+import io.kvorum.network.CommandFailed;
+import io.kvorum.replication.VolumeRecord;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reboots the host to end a {@link HungRequest} of one copy. Used by the copy's worker only. */
+final class HangRecovery {
+    private static final Logger LOG = LoggerFactory.getLogger(HangRecovery.class);
+    private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
+    private static final int RB_AUTOBOOT = 0x01234567;
+
+    private final DrbdHost host;
+    private final String volume;
+    private final DrbdDevice device;
+    private final HungRequest request = new HungRequest(System::nanoTime);
+    private boolean hasFailed;
+
+    HangRecovery(DrbdHost host, String volume, DrbdDevice device) {
+        this.host = host;
+        this.volume = volume;
+        this.device = device;
+    }
+
+    HungRequest request() {
+        return request;
+    }
+
+    /** Returns the report about a hung request. */
+    String problem() {
+        return "a request hangs in the kernel's DRBD; " + (mayReboot() ? "this host will reboot" : "reboot this host");
+    }
+
+    boolean isRebootDue() {
+        return request.state() == HungRequest.State.REBOOT_DUE && mayReboot();
+    }
+
+    /**
+     * Reboots unless the volume could not start afterwards. A shutdown would wait for the processes that cannot exit, so there is none.
+     *
+     * @param record just read from the arbiter; empty for a copy without a volume
+     */
+    void reboot(Optional<VolumeRecord> record, String copyId) throws IOException {
+        if (device.status()
+                .filter(status -> HungRequest.survivesReboot(record, copyId, status.state()))
+                .isEmpty()) {
+            return;
+        }
+        LOG.atError()
+                .addKeyValue("volume", volume)
+                .log("rebooting this host, because a request hangs in the kernel's DRBD");
+        syncFileSystems();
+        int errno = Libc.REBOOT.call(RB_AUTOBOOT).errno();
+        hasFailed = true;
+        LOG.atError()
+                .addKeyValue("volume", volume)
+                .addKeyValue("reason", "errno " + errno)
+                .log("failed to reboot this host; reboot it to end the hung request");
+    }
+
+    /** The known cause of a hung request is a lost link. After any other, such as a failed disk, the host may not boot. */
+    private boolean mayReboot() {
+        return !hasFailed && device.hasLostLink() && host.allowsReboot();
+    }
+
+    /** The kernel starts to write all file systems before it waits for the one that hangs. */
+    private static void syncFileSystems() {
+        try {
+            Command.of(SYNC_TIMEOUT, "sync").runOrThrow();
+        } catch (CommandFailed e) {
+            LOG.atDebug().setCause(e).log("failed to sync all file systems before the reboot");
+        }
+    }
+}
