@@ -47,11 +47,16 @@ class VolumeBenchmark {
         site.deployDatabase("replicated");
         try (var ledger = new Ledger(site, "h2", "h3")) {
             for (int run = 0; run < RUNS; run++) {
+                ledger.awaitCommit("h2", "h3");
+                site.awaitHealthy();
+                String peer = site.peer();
+                site.run("kubectl cordon " + peer);
                 time(
                         "pod deletion without a move, until the next commit",
                         ledger,
                         site::owner,
                         _ -> site.run("kubectl delete pod db-0"));
+                site.run("kubectl uncordon " + peer);
                 String drained = time(
                         "drain, until the next commit",
                         ledger,
@@ -75,7 +80,9 @@ class VolumeBenchmark {
         long start = System.nanoTime();
         action.accept(owner);
         ledger.awaitCommit(next);
-        table.add(event, Duration.ofNanos(System.nanoTime() - start));
+        Duration outage = Duration.ofNanos(System.nanoTime() - start);
+        System.out.printf("%s: %d ms%n", event, outage.toMillis());
+        table.add(event, outage);
         return owner;
     }
 
