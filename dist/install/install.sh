@@ -278,6 +278,47 @@ fetch() {
   esac || fatal "could not download $1"
 }
 
+# Writes a file to standard output from an offset. Returns 33, as curl does, if the server or the program cannot start there.
+fetch_from() { # ADDRESS OFFSET
+  case $1 in
+    file:* | /*) as_root tail -c "+$(($2 + 1))" "${1#file://}"; return ;;
+  esac
+  if command -v curl >/dev/null 2>&1; then
+    curl -sfL --connect-timeout 60 --speed-time 60 --continue-at "$2" "$1"
+  elif [ "$2" = 0 ]; then
+    wget -qO - "$1"
+  elif wget --help 2>&1 | grep -q -e --start-pos; then
+    wget -q --start-pos "$2" -O - "$1"
+  else
+    return 33
+  fi
+}
+
+size_of() { as_root sh -c 'touch "$0" && wc -c <"$0"' "$1" || fatal "cannot write $1"; }
+
+# Appends the rest of a download to the file. Gives up after four attempts in a row that get no further.
+download() { # ADDRESS FILE
+  failures=0 furthest=$(size_of "$2")
+  # Download the last byte again, because a server rejects a range that starts at the end of the file.
+  [ "$furthest" = 0 ] || as_root dd if=/dev/null of="$2" bs=1 seek=$((furthest - 1)) 2>/dev/null || fatal "cannot write $2"
+  while :; do
+    offset=$(size_of "$2")
+    [ "$offset" = 0 ] || info "resuming the download after $offset bytes"
+    status=$({ { fetch_from "$1" "$offset" || echo $? >&3; } | as_root sh -c 'cat >>"$0"' "$2" || echo full >&3; } 3>&1)
+    case $status in
+      '') return ;;
+      *full*) as_root rm -f "$2"; fatal "cannot write $2; it needs 400 MB" ;;
+      33) as_root rm -f "$2"; continue ;;
+    esac
+    offset=$(size_of "$2")
+    if [ "$offset" -gt "$furthest" ]; then failures=0 furthest=$offset; else failures=$((failures + 1)); fi
+    [ "$failures" -lt 4 ] || fatal "could not download $1; run this again to resume"
+    sleep "$failures"
+  done
+}
+
+has_checksum() { [ "$(as_root sha256sum "$1" 2>/dev/null | cut -d' ' -f1)" = "$wanted" ]; }
+
 install_program() {
   if [ "${INSTALL_K3S_SKIP_DOWNLOAD:-}" = true ] || [ "${INSTALL_K3S_SKIP_DOWNLOAD:-}" = binary ] ||
     [ "${INSTALL_K3S_BIN_DIR_READ_ONLY:-}" = true ]; then
@@ -295,21 +336,23 @@ install_program() {
   sums=$(fetch "$releases/download/$version/sha256sum-$arch.txt")
   wanted=$(echo "$sums" | awk -v name="k3s$suffix" '$2 == name || $2 == "*" name { print $1 }')
   [ -n "$wanted" ] || fatal "the checksum file of $version has no entry for k3s$suffix"
-  if [ "$(as_root sha256sum "$bin/k3s" 2>/dev/null | cut -d' ' -f1)" = "$wanted" ]; then
+  case $wanted in *[!0-9a-f]*) fatal "the checksum file of $version is damaged" ;; esac
+  # Avoid /tmp, which may be small or in memory. An upgrade Plan uses the same name, so either can resume the download of the other.
+  new=$bin/.k3s.new.$wanted
+  as_root sh -c 'for other in "$0"/.k3s.new*; do [ "$other" = "$1" ] || rm -f "$other"; done' "$bin" "$new"
+  if has_checksum "$bin/k3s"; then
     info "$bin/k3s is already at this version"
     return
   fi
-  trap 'as_root rm -f "$bin/.k3s.new"' EXIT
-  trap 'exit 1' INT TERM
-  # Avoid /tmp, which may be small or in memory.
-  fetch "$releases/download/$version/k3s$suffix" | as_root sh -c 'cat >"$0"' "$bin/.k3s.new" ||
-    fatal "cannot write $bin/.k3s.new; it needs 400 MB"
-  found=$(as_root sha256sum "$bin/.k3s.new" | cut -d' ' -f1)
-  [ "$found" = "$wanted" ] || fatal "the download is incomplete or damaged: its SHA-256 is $found, not $wanted; try again"
-  as_root chmod 755 "$bin/.k3s.new"
+  has_checksum "$new" || download "$releases/download/$version/k3s$suffix" "$new"
+  if ! has_checksum "$new"; then
+    as_root rm -f "$new"
+    fatal "the download is incomplete or damaged: its SHA-256 is not $wanted; try again"
+  fi
+  as_root chmod 755 "$new"
   # A power loss must not leave an empty file under the binary's name.
   sync
-  as_root mv -f "$bin/.k3s.new" "$bin/k3s"
+  as_root mv -f "$new" "$bin/k3s"
 }
 
 link_tools() {

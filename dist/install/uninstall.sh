@@ -56,5 +56,5 @@ for directory in "$root/pods" "$root/plugins" "$root/plugins_registry" /var/lib/
   [ ! -d "$directory" ] || { find "$directory" -xdev -mindepth 1 -delete 2>/dev/null; rmdir "$directory" 2>/dev/null; }
 done
 rmdir /etc/rancher /var/lib/rancher 2>/dev/null
-rm -f "$bin/k3s" "$bin/k3s-killall.sh" "$0"
+rm -f "$bin/k3s" "$bin"/.k3s.new* "$bin/k3s-killall.sh" "$0"
 exit 0

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.e2e.fixture.ImageScript;
 import io.kvorum.e2e.fixture.Shell;
+import io.kvorum.model.Sha256;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -114,6 +115,7 @@ final class UpgradeScriptTest {
         return script.run(
                 new Shell()
                         .with("SYSTEM_UPGRADE_NODE_NAME", "till")
+                        .with("no_proxy", "*")
                         .with("SYSTEM_UPGRADE_PLAN_LATEST_VERSION", WANTED.replace('+', '-')),
                 "upgrade");
     }
@@ -136,7 +138,40 @@ final class UpgradeScriptTest {
         assertThat(upgrade().expectFailure()).contains("is damaged");
 
         assertThat(program).content().contains("hash=older");
-        assertThat(program.resolveSibling(".k3s.new")).doesNotExist();
+        assertThat(program.getParent()).isDirectoryNotContaining("glob:**/.k3s.new*");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theNextAttemptCompletesAnInterruptedDownload(boolean withRanges) throws IOException {
+        node("older", "v1.36.0+kvorum1");
+        try (var server = new UnreliableServer(directory.resolve("releases"))) {
+            Files.writeString(directory.resolve("address"), server.url());
+            server.breakAfter(10);
+            server.failFrom(20);
+            assertThat(upgrade().expectFailure()).contains("could not download");
+            server.recover(withRanges);
+
+            upgrade().expectSuccess();
+
+            assertThat(server.offsets()).startsWith(0, 10, withRanges ? 19 : 0);
+        }
+        assertThat(program).hasContent(programOf("wanted", WANTED));
+    }
+
+    @Test
+    void aDownloadThatWasCompleteIsInstalled() throws IOException {
+        node("older", "v1.36.0+kvorum1");
+        String wanted = programOf("wanted", WANTED);
+        Files.writeString(program.resolveSibling(".k3s.new." + Sha256.hex(wanted)), wanted);
+        try (var server = new UnreliableServer(directory.resolve("releases"))) {
+            Files.writeString(directory.resolve("address"), server.url());
+
+            upgrade().expectSuccess();
+
+            assertThat(server.offsets()).containsExactly(wanted.length() - 1);
+        }
+        assertThat(program).hasContent(wanted);
     }
 
     @Test
