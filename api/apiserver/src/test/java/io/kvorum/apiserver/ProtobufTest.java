@@ -67,6 +67,40 @@ class ProtobufTest {
     }
 
     @Test
+    void readersGetEachRevisionOfAnObjectThatOthersHaveRead() throws Exception {
+        String path = CONFIG_MAPS + "/changing";
+        String list = CONFIG_MAPS + "?fieldSelector=metadata.name%3Dchanging";
+        server.admin().bytes("POST", CONFIG_MAPS, CODEC.encode(configMap("changing", "0")), GO_CLIENT);
+        for (String value : new String[] {"1", "2"}) {
+            byte[] body = CODEC.encode(configMap("changing", value));
+            ObjectNode updated = CODEC.decode(
+                    server.admin().bytes("PUT", path, body, GO_CLIENT).body());
+
+            assertThat(CODEC.decode(get(list).body()).at("/items/0/data/a").asString())
+                    .isEqualTo(value);
+            assertThat(CODEC.decode(get(path).body())).isEqualTo(updated);
+        }
+    }
+
+    @Test
+    void eachVersionOfAKindHasItsOwnMessage() throws Exception {
+        String core = "/api/v1/namespaces/default/events";
+        ObjectNode event = json("""
+                {'kind':'Event','apiVersion':'v1','metadata':{'name':'both'},'message':'text',
+                 'involvedObject':{'kind':'Pod','namespace':'default','name':'web'}}""");
+        server.admin().bytes("POST", core, CODEC.encode(event), GO_CLIENT);
+
+        for (String path : new String[] {core, "/apis/events.k8s.io/v1/namespaces/default/events", core}) {
+            String list = path + "?fieldSelector=metadata.name%3Dboth";
+            assertThat(CODEC.decode(get(list).body())
+                            .at("/items/0")
+                            .path(path.equals(core) ? "message" : "note")
+                            .asString())
+                    .isEqualTo("text");
+        }
+    }
+
+    @Test
     void partialMetadataUsesProtobufAndTablesDoNot() throws Exception {
         HttpResponse<byte[]> metadata = server.admin()
                 .bytes(

@@ -2,6 +2,7 @@ package io.kvorum.registry;
 
 import io.kvorum.apimachinery.apply.FieldManager;
 import io.kvorum.apimachinery.apply.FieldOwnership;
+import io.kvorum.apimachinery.protobuf.ProtobufCodec;
 import io.kvorum.apimachinery.selector.Selection;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersionResource;
@@ -9,6 +10,7 @@ import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.kinds.Kind;
 import io.kvorum.kinds.Kinds;
 import io.kvorum.kinds.ServedKinds;
+import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.Revision;
 import io.kvorum.registry.cache.ObjectWatch;
@@ -208,6 +210,13 @@ public final class Registry implements AutoCloseable {
             formats.put(type.id(), known);
         }
         return known;
+    }
+
+    /** Returns the served object as a protobuf message without an envelope. Readers of a cached revision share one. */
+    public Bytes protobuf(ObjectFormat format, StoredObject object) {
+        Supplier<Bytes> encoder = () -> ProtobufCodec.builtIn()
+                .message(format.tree(object), format.type().schema());
+        return format.isServedAsStored(object) ? cache.protobuf(object, encoder) : encoder.get();
     }
 
     /** Returns the currently served kinds. */

@@ -5,6 +5,8 @@ import io.kvorum.apimachinery.codec.JsonText;
 import io.kvorum.apimachinery.protobuf.ProtobufCodec;
 import io.kvorum.apimachinery.protobuf.ProtobufList;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.model.Bytes;
+import io.kvorum.model.MappedList;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -37,7 +39,11 @@ final class ListResponse {
             json(envelope, "items", items);
             return;
         }
-        ProtobufList list = new ProtobufList(ProtobufCodec.builtIn(), schema, items.size(), items::get);
+        protobuf(envelope, MappedList.of(items, item -> ProtobufCodec.builtIn().message(item, schema)));
+    }
+
+    void protobuf(ObjectNode envelope, List<Bytes> messages) throws IOException {
+        ProtobufList list = new ProtobufList(ProtobufCodec.builtIn(), messages);
         list.measure(envelope.withObjectProperty("metadata"));
         OutputStream out = open();
         list.write(Tree.text(envelope, "apiVersion"), Tree.text(envelope, "kind"), out);

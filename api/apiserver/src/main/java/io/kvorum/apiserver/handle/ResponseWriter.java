@@ -52,6 +52,8 @@ final class ResponseWriter {
                     new ByteArrayOutputStream(object.value().length() + 64);
             format.write(object, bytes);
             send(call, code, accepted, bytes.toByteArray());
+        } else if (isWholeProtobuf(accepted)) {
+            send(call, code, accepted, format.inEnvelope(registry.protobuf(format, object)));
         } else {
             tree(call, code, isOfMetadata(accepted) ? format.metadata(object) : format.tree(object));
         }
@@ -89,6 +91,10 @@ final class ResponseWriter {
         return accepted.representation() == Representation.OBJECT
                 && accepted.encoding() != Encoding.PROTOBUF
                 && !isPretty(call, accepted);
+    }
+
+    private static boolean isWholeProtobuf(NegotiatedFormat accepted) {
+        return accepted.representation() == Representation.OBJECT && accepted.encoding() == Encoding.PROTOBUF;
     }
 
     private static byte[] bytes(ResourceRequest call, NegotiatedFormat accepted, ObjectNode shown) {
@@ -154,6 +160,10 @@ final class ResponseWriter {
         } else if (goesAsStored(call, accepted)) {
             List<StoredObject> items = format.converted(stored);
             new ListResponse(call, false).json(plainList(call, metadata), "items", items, format::writeItem);
+        } else if (isWholeProtobuf(accepted)) {
+            new ListResponse(call, false)
+                    .protobuf(
+                            plainList(call, metadata), MappedList.of(stored, item -> registry.protobuf(format, item)));
         } else {
             trees(call, MappedList.of(format.converted(stored), format::tree), metadata);
         }

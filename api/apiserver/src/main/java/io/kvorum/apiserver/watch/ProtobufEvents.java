@@ -4,6 +4,7 @@ import io.kvorum.apimachinery.protobuf.ProtobufCodec;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Revision;
+import io.kvorum.registry.Registry;
 import io.kvorum.registry.cache.WatchEvent;
 import io.kvorum.registry.storage.ObjectFormat;
 import java.io.IOException;
@@ -14,11 +15,13 @@ import tools.jackson.databind.node.ObjectNode;
 final class ProtobufEvents implements EventWriter {
     private static final String PLAIN = "protobuf";
 
+    private final Registry registry;
     private final ObjectFormat format;
     private final EventEncoding encoding;
     private final ProtobufCodec codec;
 
-    ProtobufEvents(ObjectFormat format, EventEncoding encoding, ProtobufCodec codec) {
+    ProtobufEvents(Registry registry, ObjectFormat format, EventEncoding encoding, ProtobufCodec codec) {
+        this.registry = registry;
         this.format = format;
         this.encoding = encoding;
         this.codec = codec;
@@ -46,6 +49,11 @@ final class ProtobufEvents implements EventWriter {
     }
 
     private Bytes frame(WatchEvent event) {
+        if (!event.isShared() && encoding instanceof EventEncoding.Plain) {
+            // Initial events share their messages with lists.
+            return Bytes.wrap(ProtobufCodec.frame(
+                    event.type().name(), format.inEnvelope(registry.protobuf(format, event.object()))));
+        }
         ObjectNode object = encoding.isOfMetadata() ? format.metadata(event.object()) : format.tree(event.object());
         ObjectNode shown = switch (encoding) {
             case EventEncoding.Plain _ -> object;

@@ -134,10 +134,10 @@ public final class WatchResponder {
         }
     }
 
-    private static EventWriter writer(ObjectFormat format, EventEncoding encoding) {
+    private EventWriter writer(ObjectFormat format, EventEncoding encoding) {
         return switch (encoding.wire()) {
             case JSON, YAML -> new JsonEvents(format, encoding);
-            case PROTOBUF -> new ProtobufEvents(format, encoding, ProtobufCodec.builtIn());
+            case PROTOBUF -> new ProtobufEvents(registry, format, encoding, ProtobufCodec.builtIn());
         };
     }
 

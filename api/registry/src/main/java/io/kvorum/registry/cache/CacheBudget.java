@@ -5,7 +5,7 @@ package io.kvorum.registry.cache;
  *
  * @param ringBytes for the recent changes of one resource; a watcher that falls further behind lists again
  * @param totalBytes for the recent changes of all resources; the longest history is shortened first
- * @param valueBytes for the values of current objects; the others are read from the store, first those of the largest resource
+ * @param valueBytes for the values of current objects, and then their protobuf messages; other values are read from the store, first those of the largest resource
  */
 public record CacheBudget(long ringBytes, long totalBytes, long valueBytes) {
     public static final CacheBudget STANDARD = forHeap(Runtime.getRuntime().maxMemory());

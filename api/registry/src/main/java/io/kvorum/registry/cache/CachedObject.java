@@ -24,6 +24,7 @@ public final class CachedObject {
     private final boolean isAsStored;
     private volatile @Nullable Bytes value;
     private volatile @Nullable Bytes projection;
+    private volatile @Nullable Bytes protobuf;
 
     /** @param isDecoded whether built-in components keep decoded copies of the object */
     CachedObject(StoredObject object, boolean isDecoded) {
@@ -67,7 +68,17 @@ public final class CachedObject {
     @Nullable
     StoredObject cached() {
         Bytes json = value;
-        return json == null ? null : new StoredObject(key, json, revision());
+        return json == null ? null : new StoredObject(this, json);
+    }
+
+    /** Returns the message that {@link ProtobufCache} keeps; null for none. */
+    @Nullable
+    Bytes protobuf() {
+        return protobuf;
+    }
+
+    void setProtobuf(@Nullable Bytes message) {
+        protobuf = message;
     }
 
     /** Returns whether the object matches the selection; empty if only the evicted value can decide that. */

@@ -35,6 +35,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,7 @@ public final class WatchCache implements AutoCloseable {
     private final ConcurrentSkipListMap<Bytes, ResourceCache> caches = new ConcurrentSkipListMap<>();
     private final ReentrantLock progressLock = new ReentrantLock();
     private final Condition progressed = progressLock.newCondition();
+    private final ProtobufCache messages;
     private final LazyTimer timer = new LazyTimer();
     private long nextBudgetCheckNanos = System.nanoTime();
     private long bytesSinceBudgetCheck;
@@ -75,6 +77,7 @@ public final class WatchCache implements AutoCloseable {
         this.budget = budget;
         this.values = values;
         this.fields = fields;
+        this.messages = new ProtobufCache(() -> budget.valueBytes() - cachedBytes(), System::nanoTime);
     }
 
     /** Starts watching the store. */
@@ -142,6 +145,12 @@ public final class WatchCache implements AutoCloseable {
         CachedObject entry = cache == null ? null : cache.peek(key);
         StoredObject object = entry == null || !entry.isAsStored() ? null : entry.cached();
         return object != null && store.isCurrent(key, object.revision()) ? object : null;
+    }
+
+    /** Returns the object's protobuf message in its stored version. The encoder runs unless another reader's result is kept. */
+    public Bytes protobuf(StoredObject object, Supplier<Bytes> encoder) {
+        CachedObject entry = object.entry();
+        return entry == null || entry.length() > Change.MAX_KEPT_BYTES ? encoder.get() : messages.find(entry, encoder);
     }
 
     private @Nullable ResourceCache cacheOf(Key key) {
@@ -355,6 +364,7 @@ public final class WatchCache implements AutoCloseable {
             nextBudgetCheckNanos = System.nanoTime() + TIMEOUT.toNanos();
             keepBudget();
             keepValueBudget();
+            messages.trim();
         }
     }
 

@@ -56,6 +56,11 @@ public final class WatchEvent {
         return new WatchEvent(type, other.value().length(), () -> other, null);
     }
 
+    /** Returns true if {@link #frame} gives all watchers the same bytes. */
+    public boolean isShared() {
+        return change != null;
+    }
+
     /** Returns the encoded event. The first watcher that needs an encoding computes it, and the others reuse it. */
     public Bytes frame(Object encoding, Supplier<Bytes> maker) {
         return change == null ? maker.get() : change.frame(new FrameKey(encoding, type), maker);

@@ -1,6 +1,7 @@
 package io.kvorum.registry.storage;
 
 import io.kvorum.apimachinery.codec.Normalizer;
+import io.kvorum.apimachinery.protobuf.ProtobufCodec;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.kinds.Kind;
@@ -75,7 +76,8 @@ public final class ObjectFormat {
         return at(object.revision(), tree);
     }
 
-    private boolean isServedAsStored(StoredObject object) {
+    /** Returns true if serving the object needs no conversion. */
+    public boolean isServedAsStored(StoredObject object) {
         return object.value().startsWith(head)
                 && !conversion.isOutdated(object.revision().value());
     }
@@ -222,6 +224,11 @@ public final class ObjectFormat {
             tree.remove("apiVersion");
             out.write(JSON.writeValueAsBytes(tree));
         }
+    }
+
+    /** Returns the served object's protobuf message in its envelope. */
+    public byte[] inEnvelope(Bytes message) {
+        return ProtobufCodec.wrap(type.groupVersion().apiVersion(), type.kind(), message);
     }
 
     private static byte[] resourceVersion(Revision revision) {

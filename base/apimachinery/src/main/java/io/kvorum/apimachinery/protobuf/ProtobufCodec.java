@@ -1,6 +1,7 @@
 package io.kvorum.apimachinery.protobuf;
 
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.model.Bytes;
 import io.kvorum.model.WireReader;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,9 @@ public final class ProtobufCodec {
     private static final int MAX_DEPTH = 512;
     /** The maximum number of values in an object, which is the same as for JSON. */
     private static final int MAX_VALUES = 250_000;
+
+    /** Enough for the envelope of most kinds. */
+    private static final int ENVELOPE_BYTES = 128;
 
     private final MessageTables tables;
 
@@ -124,10 +128,19 @@ public final class ProtobufCodec {
         return encode(object, schema);
     }
 
-    /** Encodes an object without the envelope, for use as a list item. */
-    byte[] message(ObjectNode object, String schema) {
+    /** Encodes an object without the envelope, for a list item or for {@link #wrap}. */
+    public Bytes message(ObjectNode object, String schema) {
         WireWriter out = new WireWriter();
         new MessageEncoder(tables, out).fields(tables.message(schema), object);
+        return Bytes.wrap(out.toByteArray());
+    }
+
+    /** Puts a {@link #message} into an envelope. */
+    public static byte[] wrap(String apiVersion, String kind, Bytes message) {
+        WireWriter out = new WireWriter(message.length() + ENVELOPE_BYTES);
+        Envelope.writeTail(out);
+        out.raw(message);
+        Envelope.writeHead(out, apiVersion, kind, message.length());
         return out.toByteArray();
     }
 
@@ -137,8 +150,12 @@ public final class ProtobufCodec {
      * @param type such as {@code ADDED}
      */
     public byte[] frame(String type, ObjectNode object) {
-        byte[] whole = encode(object);
-        WireWriter out = new WireWriter();
+        return frame(type, encode(object));
+    }
+
+    /** Encodes a watch frame for an object in its envelope. */
+    public static byte[] frame(String type, byte[] whole) {
+        WireWriter out = new WireWriter(whole.length + ENVELOPE_BYTES);
         out.bytes(1, whole);
         out.closeField(2, 0);
         out.string(1, type);

@@ -1,16 +1,16 @@
 package io.kvorum.apimachinery.protobuf;
 
 import io.kvorum.apimachinery.status.ApiException;
+import io.kvorum.model.Bytes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntFunction;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Streams a list as protobuf. The total length comes first, so every item is encoded once to measure it; the later items of a long list
- * are then encoded again instead of being kept in memory. Single-use and not thread-safe.
+ * are then read again instead of being kept in memory. Single-use and not thread-safe.
  */
 public final class ProtobufList {
     private static final long KEPT_BYTES = 4 << 20;
@@ -19,32 +19,27 @@ public final class ProtobufList {
     private static final String LIST_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta";
 
     private final ProtobufCodec codec;
-    private final String schema;
-    private final IntFunction<ObjectNode> items;
+    private final List<Bytes> items;
     private final int[] lengths;
-    private final List<byte[]> kept = new ArrayList<>();
+    private final List<Bytes> kept = new ArrayList<>();
     private byte[] listMeta = {};
     private int length;
 
-    /**
-     * @param schema of the items
-     * @param items returns the item at an index; may be called twice for it
-     */
-    public ProtobufList(ProtobufCodec codec, String schema, int count, IntFunction<ObjectNode> items) {
+    /** @param items the messages of the items; each may be read twice */
+    public ProtobufList(ProtobufCodec codec, List<Bytes> items) {
         this.codec = codec;
-        this.schema = schema;
         this.items = items;
-        this.lengths = new int[count];
+        this.lengths = new int[items.size()];
     }
 
     /** Must be called first. Encodes every item, so that encoding errors occur before anything is sent. */
     public void measure(ObjectNode metadata) {
-        listMeta = codec.message(metadata, LIST_META);
+        listMeta = codec.message(metadata, LIST_META).toByteArray();
         long total = fieldLength(listMeta.length);
         for (int i = 0; i < lengths.length; i++) {
-            byte[] item = codec.message(items.apply(i), schema);
-            lengths[i] = item.length;
-            total += fieldLength(item.length);
+            Bytes item = items.get(i);
+            lengths[i] = item.length();
+            total += fieldLength(item.length());
             if (total <= KEPT_BYTES && kept.size() == i) {
                 kept.add(item);
             }
@@ -69,7 +64,7 @@ public final class ProtobufList {
             itemHead.varint(lengths[i]);
             itemHead.tag(ITEMS, WireType.LENGTH);
             out.write(itemHead.toByteArray());
-            out.write(i < kept.size() ? kept.get(i) : codec.message(items.apply(i), schema));
+            (i < kept.size() ? kept.get(i) : items.get(i)).writeTo(out);
         }
         WireWriter tail = new WireWriter();
         Envelope.writeTail(tail);

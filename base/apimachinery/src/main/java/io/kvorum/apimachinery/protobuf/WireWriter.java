@@ -1,5 +1,6 @@
 package io.kvorum.apimachinery.protobuf;
 
+import io.kvorum.model.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -11,8 +12,17 @@ import java.util.Arrays;
 final class WireWriter {
     private static final int FIRST_BYTES = 4 << 10;
 
-    private byte[] bytes = new byte[FIRST_BYTES];
-    private int start = bytes.length;
+    private byte[] bytes;
+    private int start;
+
+    WireWriter() {
+        this(FIRST_BYTES);
+    }
+
+    WireWriter(int expectedBytes) {
+        bytes = new byte[expectedBytes];
+        start = expectedBytes;
+    }
 
     /** Returns the number of bytes written. */
     int size() {
@@ -37,6 +47,12 @@ final class WireWriter {
         ensureCapacity(value.length);
         start -= value.length;
         System.arraycopy(value, 0, bytes, start, value.length);
+    }
+
+    void raw(Bytes value) {
+        ensureCapacity(value.length());
+        start -= value.length();
+        value.copyTo(bytes, start);
     }
 
     void clear() {

@@ -204,7 +204,8 @@ class ProtobufCodecTest {
                 .toList();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-        ProtobufList written = new ProtobufList(CODEC, POD, pods.size(), pods::get);
+        ProtobufList written = new ProtobufList(
+                CODEC, pods.stream().map(pod -> CODEC.message(pod, POD)).toList());
         written.measure(json("{'resourceVersion':'42','remainingItemCount':7}"));
         written.write("v1", "PodList", out);
 
