@@ -24,6 +24,7 @@ type bench struct {
 	api      *client
 	labels   runLabels
 	pids     []string
+	hosts    [][]string // the pids by host, servers first
 	hook     string
 	duration time.Duration // duration of each timed load
 	failed   bool
@@ -109,7 +110,11 @@ func (b *bench) observe(l load, work func()) (time.Duration, usage) {
 }
 
 func (b *bench) usage() usage {
-	used, err := usageOf(b.pids)
+	return b.usageOf(b.pids)
+}
+
+func (b *bench) usageOf(pids []string) usage {
+	used, err := usageOf(pids)
 	if err != nil {
 		b.api.failures.add(err)
 	}

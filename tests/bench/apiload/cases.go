@@ -9,7 +9,7 @@ const (
 	scaleLoad = "scale"
 )
 
-// cases holds the sequences of loads. Each sequence needs a fresh cluster with one real node.
+// cases holds the sequences of loads. Each sequence needs a fresh cluster with a real node.
 var cases = map[string]func(*bench) error{
 	"api":         apiCase,
 	"deploy":      deployCase,
@@ -19,6 +19,7 @@ var cases = map[string]func(*bench) error{
 	largeScale:    func(b *bench) error { return scaleCase(b, 1_000, 30_000) },
 	"idle":        idleCase,
 	"pods":        realPodsCase,
+	"rest":        restCase,
 }
 
 func apiCase(b *bench) error {

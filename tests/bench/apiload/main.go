@@ -33,7 +33,7 @@ func run(arguments []string) error {
 	flags := flag.NewFlagSet("apiload run", flag.ExitOnError)
 	kubeconfig := flags.String("kubeconfig", "", "kubeconfig with an embedded CA, client certificate and key")
 	servers := flags.String("servers", "", "URLs of the API servers, separated by spaces")
-	pids := flags.String("pids", "", "processes whose CPU time and RSS are measured, separated by spaces")
+	pids := flags.String("pids", "", "processes whose CPU time and RSS are measured: a line for each host, separated by spaces")
 	hook := flags.String("hook", "", "program to call around each load with before|after, the load's name and the pids")
 	var labels runLabels
 	flags.StringVar(&labels.Cluster, "cluster", kvorum, "upstream or kvorum")
@@ -63,6 +63,9 @@ func run(arguments []string) error {
 		return err
 	}
 	b := &bench{api: api, labels: labels, pids: strings.Fields(*pids), hook: *hook}
+	for _, line := range strings.Split(*pids, "\n") {
+		b.hosts = append(b.hosts, strings.Fields(line))
+	}
 	b.duration = time.Duration(labels.Seconds) * time.Second
 	return b.runCase(loads)
 }

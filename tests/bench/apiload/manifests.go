@@ -21,6 +21,8 @@ const (
 	simulatedLabel, simulatedValue = "made", "up"
 )
 
+var httpProbe = object{{"", 1, object{{"httpGet", 2, object{{"path", 1, "/"}, {"port", 2, intOrString(80)}}}}}}
+
 // webContainers is the container list of all pods that never run.
 var webContainers = field{"containers", 2, []object{{
 	{"name", 1, "app"},
@@ -28,7 +30,7 @@ var webContainers = field{"containers", 2, []object{{
 	{"ports", 6, []object{{{"containerPort", 3, 80}}}},
 	{"env", 7, []object{{{"name", 1, "A"}, {"value", 2, "b"}}}},
 	{"resources", 8, object{{"requests", 2, quantities{"cpu": "10m", "memory": "16Mi"}}}},
-	{"readinessProbe", 11, object{{"", 1, object{{"httpGet", 2, object{{"path", 1, "/"}, {"port", 2, intOrString(80)}}}}}}},
+	{"readinessProbe", 11, httpProbe},
 }}}
 
 func metadata(fields ...field) field { return field{"metadata", metadataField, object(fields)} }

@@ -17,9 +17,7 @@ func realPodName(i int) string { return fmt.Sprint("r", i) }
 func (b *bench) startRealPods(l load, count int) error {
 	goal := podGoal{query: roundSelector(realPodRound), count: count, timeout: realPodTimeout}
 	goal.reached = func(event podEvent) bool { return event.ready }
-	// The service account volume of every pod needs this ConfigMap.
-	err := b.api.awaitItems(configMapsPath+"?fieldSelector=metadata.name%3Dkube-root-ca.crt", 1, "present", func(item) bool { return true })
-	if err != nil {
+	if err := b.awaitRootCA(); err != nil {
 		return err
 	}
 	b.measure(l, "pods/s", func() outcome {
@@ -28,6 +26,11 @@ func (b *bench) startRealPods(l load, count int) error {
 		})
 	})
 	return nil
+}
+
+// awaitRootCA waits for the ConfigMap that the service account volume of every pod needs.
+func (b *bench) awaitRootCA() error {
+	return b.api.awaitItems(configMapsPath+"?fieldSelector=metadata.name%3Dkube-root-ca.crt", 1, "present", func(item) bool { return true })
 }
 
 // deleteRealPods measures from the first request until the kubelet has stopped all pods and removed their objects.

@@ -15,7 +15,10 @@ const (
 	stateField      = 0
 	userTimeField   = 11
 	systemTimeField = 12
-	rssPagesField   = 21
+	// The times of the children that have exited.
+	childUserTimeField   = 13
+	childSystemTimeField = 14
+	rssPagesField        = 21
 )
 
 const (
@@ -23,10 +26,12 @@ const (
 	megabyte  = 1 << 20
 )
 
-// usage holds the CPU time and the RSS of a set of processes.
+// usage holds the CPU time, the RSS and the disk writes of a set of processes.
 type usage struct {
-	cpu   time.Duration
-	rssMB float64
+	cpu       time.Duration
+	rssMB     float64
+	childCPU  time.Duration
+	writtenMB float64
 }
 
 // usageOf sums the usage of the running processes, and returns an error if one has exited.
@@ -44,6 +49,16 @@ func usageOf(pids []string) (total usage, exited error) {
 		}
 		total.cpu += time.Duration(number(userTimeField)+number(systemTimeField)) * clockTick
 		total.rssMB += float64(number(rssPagesField)*os.Getpagesize()) / megabyte
+		total.childCPU += time.Duration(number(childUserTimeField)+number(childSystemTimeField)) * clockTick
+		total.writtenMB += float64(writtenBytes(pid)) / megabyte
 	}
 	return total, exited
+}
+
+// writtenBytes returns 0 for a process that has exited.
+func writtenBytes(pid string) (count int64) {
+	counters, _ := os.ReadFile("/proc/" + pid + "/io")
+	_, rest, _ := strings.Cut(string(counters), "\nwrite_bytes:")
+	_, _ = fmt.Sscan(rest, &count)
+	return count
 }
