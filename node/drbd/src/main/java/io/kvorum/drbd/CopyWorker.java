@@ -84,13 +84,8 @@ final class CopyWorker implements AutoCloseable {
             if (local.isPresent()) {
                 local.get().checkDevice();
             }
-            Optional<HangRecovery> due = local.map(LocalCopy::recovery).filter(HangRecovery::isRebootDue);
-            // The volume needs the arbiter after a reboot, so the arbiter must respond now.
-            if (isOutdated.getAndSet(false) || due.isPresent()) {
+            if (isOutdated.getAndSet(false)) {
                 records.refresh();
-            }
-            if (due.isPresent()) {
-                due.get().reboot(records.volume().map(ReplicatedVolume::record), directory.id());
             }
             Optional<ReplicatedVolume> before = records.volume();
             isOrphan = before.isEmpty();

@@ -3,10 +3,7 @@ package io.kvorum.drbd;
 import io.kvorum.model.linux.Libc;
 import io.kvorum.network.Command;
 import io.kvorum.network.CommandFailed;
-import io.kvorum.replication.VolumeRecord;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,17 +38,8 @@ final class HangRecovery {
         return request.state() == HungRequest.State.REBOOT_DUE && mayReboot();
     }
 
-    /**
-     * Reboots unless the volume could not start afterwards. A shutdown would wait for the processes that cannot exit, so there is none.
-     *
-     * @param record just read from the arbiter; empty for a copy without a volume
-     */
-    void reboot(Optional<VolumeRecord> record, String copyId) throws IOException {
-        if (device.status()
-                .filter(status -> HungRequest.survivesReboot(record, copyId, status.state()))
-                .isEmpty()) {
-            return;
-        }
+    /** Returns only if the reboot fails. A shutdown would wait for the processes that cannot exit, so there is none. */
+    void reboot() {
         LOG.atError()
                 .addKeyValue("volume", volume)
                 .log("rebooting this host, because a request hangs in the kernel's DRBD");

@@ -1,9 +1,9 @@
 package io.kvorum.drbd;
 
+import io.kvorum.replication.Copy;
 import io.kvorum.replication.DeviceState;
 import io.kvorum.replication.VolumeRecord;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -52,14 +52,8 @@ final class HungRequest {
         return state == State.HUNG || state == State.REBOOT_DUE;
     }
 
-    /**
-     * Returns false for an owner that, after a reboot, would wait for a copy that it cannot reach.
-     *
-     * @param record empty for a copy without a volume
-     */
-    static boolean survivesReboot(Optional<VolumeRecord> record, String copyId, DeviceState device) {
-        return record.filter(found -> found.owner().id().equals(copyId))
-                .map(owned -> !owned.isRecovering() && (owned.isOwnerAlone() || device.isConnected()))
-                .orElse(true);
+    /** Returns false for an owner that, after a reboot, would wait for a copy that it cannot reach. */
+    static boolean survivesReboot(VolumeRecord record, Copy self, DeviceState device) {
+        return !record.owner().equals(self) || record.isOwnerAlone() || device.isConnected();
     }
 }

@@ -76,10 +76,6 @@ final class LocalCopy {
         this.recovery = new HangRecovery(host, fileSystem.volume(), device);
     }
 
-    HangRecovery recovery() {
-        return recovery;
-    }
-
     int minor() {
         return device.minor();
     }
@@ -120,7 +116,14 @@ final class LocalCopy {
         CopyPlan plan = seen.plan();
         CopyStep step = plan.next(seen.state());
         boolean isPublished = updateLink(seen);
-        if (!step.equals(CopyStep.WAIT)) {
+        if (status != null
+                && recovery.isRebootDue()
+                && HungRequest.survivesReboot(volume.record(), self, status.state())) {
+            // A server without a quorum still serves reads, so only a transition shows that the volume can start again.
+            if (records.request(Transition.CONFIRM)) {
+                recovery.reboot();
+            }
+        } else if (!step.equals(CopyStep.WAIT)) {
             take(step, seen, volume);
         } else if (status != null && !volume.record().isRecovering()) {
             followAddresses(plan, status.state());

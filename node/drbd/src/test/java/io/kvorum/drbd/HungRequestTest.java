@@ -10,13 +10,11 @@ import io.kvorum.replication.DeviceState.Link;
 import io.kvorum.replication.VolumeRecord;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class HungRequestTest {
-    private static final String OWNER = "000000000000000a";
-    private static final String PEER = "000000000000000b";
+    private static final Copy OWNER = new Copy("000000000000000a", "a", Copy.State.CURRENT, false);
     private static final DeviceStatus IDLE = new DeviceStatus(device(Link.STANDALONE, false), 0, 0, true);
     private static final DeviceStatus FROZEN = new DeviceStatus(device(Link.CONNECTING, true), 0, 0, true);
     private static final DeviceStatus WORKING = new DeviceStatus(device(Link.STANDALONE, false), 0, 0, false);
@@ -29,8 +27,7 @@ class HungRequestTest {
     }
 
     private static VolumeRecord withPeer(Copy.State state) {
-        return VolumeRecord.of(
-                List.of(new Copy(OWNER, "a", Copy.State.CURRENT, false), new Copy(PEER, "b", state, false)));
+        return VolumeRecord.of(List.of(OWNER, new Copy("000000000000000b", "b", state, false)));
     }
 
     private State after(int seconds, DeviceStatus status) {
@@ -82,23 +79,16 @@ class HungRequestTest {
         VolumeRecord joining = withPeer(Copy.State.JOINING);
         VolumeRecord alone = withPeer(Copy.State.STALE);
 
-        assertThat(HungRequest.survivesReboot(Optional.of(joining), OWNER, connecting))
-                .isFalse();
-        assertThat(HungRequest.survivesReboot(Optional.of(alone.restored()), OWNER, connecting))
-                .isFalse();
-        assertThat(HungRequest.survivesReboot(Optional.of(joining), OWNER, connected))
-                .isTrue();
-        assertThat(HungRequest.survivesReboot(Optional.of(alone), OWNER, connecting))
-                .isTrue();
+        assertThat(HungRequest.survivesReboot(joining, OWNER, connecting)).isFalse();
+        assertThat(HungRequest.survivesReboot(joining, OWNER, connected)).isTrue();
+        assertThat(HungRequest.survivesReboot(alone, OWNER, connecting)).isTrue();
     }
 
     @Test
-    void anyOtherCopyMayReboot() {
-        DeviceState standalone = device(Link.STANDALONE, false);
+    void aPreviousOwnerMayReboot() {
+        VolumeRecord record = withPeer(Copy.State.STALE);
 
-        assertThat(HungRequest.survivesReboot(Optional.of(withPeer(Copy.State.JOINING)), PEER, standalone))
-                .isTrue();
-        assertThat(HungRequest.survivesReboot(Optional.empty(), PEER, standalone))
+        assertThat(HungRequest.survivesReboot(record, record.peer().orElseThrow(), device(Link.STANDALONE, false)))
                 .isTrue();
     }
 }
