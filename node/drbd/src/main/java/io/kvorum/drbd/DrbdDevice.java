@@ -1,5 +1,6 @@
 package io.kvorum.drbd;
 
+import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
 import io.kvorum.network.CommandFailed;
 import io.kvorum.replication.DeviceState;
@@ -23,6 +24,8 @@ final class DrbdDevice {
 
     private static final long NO_GENERATION = 4;
     private static final int UP_TO_DATE = 0x11;
+    /** Keeps the generations, clears the flags consistent and up to date, and sets full sync, which drbdmeta's invalidate does not. */
+    private static final String NEEDS_FULL_SYNC = "::::0:0:::1";
 
     private static final long DATA_BYTES_PER_BITMAP_BYTE = 32_768;
 
@@ -88,17 +91,25 @@ final class DrbdDevice {
         storage.rename(BackingStorage.NEW_METADATA, BackingStorage.METADATA);
     }
 
-    void attach() throws IOException {
+    /** @param isOnlyCopy true if the arbiter has no other copy that could replace this one's data */
+    void attach(boolean isOnlyCopy) throws IOException {
         reserve();
+        Path data = storage.open(BackingStorage.DATA);
         Path metadata = storage.open(BackingStorage.METADATA);
+        AtomicFile.link(runtime.resolve("data"), data);
+        AtomicFile.link(runtime.resolve("directory"), copy.path().toAbsolutePath());
         programs.drbdmeta("-", "v08", metadata, "flex-external", "apply-al");
+        if (!isOnlyCopy && !Files.notExists(unflushedMarker())) {
+            // The source does not send acknowledged blocks again, and a power loss may have dropped any of them.
+            programs.drbdmeta("--force", "-", "v08", metadata, "flex-external", "set-gi", NEEDS_FULL_SYNC);
+        }
         programs.drbdsetup("new-resource", resource, "--on-no-data-accessible=suspend-io");
         programs.drbdsetup("new-minor", resource, minor, 0);
         long rate = settings.resyncBytesPerSecond() >> 10;
         programs.drbdsetup(
                 "attach",
                 minor,
-                storage.open(BackingStorage.DATA),
+                data,
                 metadata,
                 "flexible",
                 "--fencing=resource-and-stonith",
@@ -171,6 +182,20 @@ final class DrbdDevice {
     /** A primary does not wait for its peer's flushes, so a secondary may have acknowledged writes only in its disk's cache. */
     void flush() throws IOException {
         HostPrograms.run("sync", storage.open(BackingStorage.DATA));
+    }
+
+    /** Completes the helper's work after a resynchronization, so that a copy with later writes is never invalidated. For a primary only. */
+    void flushResynchronization() throws IOException {
+        if (!Files.notExists(unflushedMarker())) {
+            flush();
+            Files.deleteIfExists(unflushedMarker());
+        }
+        Directories.sync(copy.path());
+    }
+
+    /** The helper creates this file before a resynchronization to this copy, and deletes it when all blocks are flushed. */
+    private Path unflushedMarker() {
+        return copy.path().resolve("unflushed-resync");
     }
 
     /** Returns the number of resynchronizations to this copy that the helper has counted. */

@@ -252,7 +252,7 @@ final class LocalCopy {
             case CREATE ->
                 device.create(
                         plan.spec().sizeBytes(), plan.isOwner(), plan.self().initial());
-            case ATTACH -> device.attach();
+            case ATTACH -> device.attach(plan.isOwner() && plan.record().isOwnerAlone());
             case NOTE_RESYNCHRONIZATION -> device.note(seen.resynchronizations());
             case CONNECT ->
                 device.connect(
@@ -279,7 +279,10 @@ final class LocalCopy {
                 fileSystem.format(!volume.awaitsData());
                 hasFormatted = true;
             }
-            case MOUNT -> fileSystem.mount();
+            case MOUNT -> {
+                device.flushResynchronization();
+                fileSystem.mount();
+            }
             case RELEASE -> {
                 fileSystem.unmount();
                 device.demote();

@@ -6,6 +6,8 @@ if [ ! -d "$device" ]; then
   [ -x /sbin/drbdadm ] || exit 0
   exec /sbin/drbdadm "$@"
 fi
+# Exists while the source takes blocks as copied that may be only in this disk's cache.
+unflushed=$device/directory/unflushed-resync
 case $1 in
   fence-peer)
     # Status 4 allows a promotion, which the arbiter has granted before. A primary that has lost its peer stays frozen until Kvorum resumes it.
@@ -13,5 +15,14 @@ case $1 in
     echo >"$device/lost-link"
     exit 1
     ;;
-  before-resync-target) echo >>"$device/resynchronizations" ;;
+  before-resync-target)
+    # A failure prevents the resynchronization. A device that an earlier release attached has no links.
+    echo >>"$device/resynchronizations" || exit 1
+    [ -L "$device/directory" ] || exit 0
+    touch "$unflushed" && sync "$unflushed" "$device/directory/"
+    ;;
+  after-resync-target)
+    [ -e "$unflushed" ] || exit 0
+    sync "$device/data" && rm "$unflushed" && sync "$device/directory/"
+    ;;
 esac

@@ -165,10 +165,15 @@ record VolumeFaults(GuestSite site, Ledger ledger, String owner, String peer, Ra
                 "dd if=/dev/urandom of=ballast bs=1M count=%d conv=fsync; rm ballast".formatted(mebibytes));
     }
 
-    private void interruptResynchronization() {
+    /** Leaves the peer disconnected. */
+    void outdatePeer() {
         site.lab.cut(peer, owner, "h1");
         ledger.awaitCommit(owner);
         writeBallast(100);
+    }
+
+    private void interruptResynchronization() {
+        outdatePeer();
         heal();
         site.until("a resynchronization", () -> site.deviceHas(peer, "SyncTarget"));
         if (random.nextInt(3) == 0) {

@@ -77,6 +77,26 @@ class VolumeFaultsTest {
     }
 
     @Test
+    @Order(0)
+    void aTargetThatLosesPowerGetsTheBlocksThatItHadNotFlushed() {
+        var faults = new VolumeFaults(site, ledger, site.owner(), site.peer(), new Random(0));
+        faults.outdatePeer();
+        // The database's commits would flush the target's disk.
+        site.inVolume(GuestSite.CLAIM, "fsfreeze --freeze ..");
+        faults.heal();
+        site.await(faults.peer(), "grep -E \"sync'ed: *[1-6][0-9]\" /proc/drbd");
+        LAB.powerOff(faults.peer());
+        site.inVolume(GuestSite.CLAIM, "fsfreeze --unfreeze ..");
+
+        site.powerOn(faults.peer());
+
+        awaitRecovery();
+        site.assertCopiesEqual();
+        assertThat(site.on(faults.peer(), "dmesg")).contains("FullSync");
+        site.await(faults.peer(), "! ls %s/*/unflushed-resync".formatted(GuestSite.COPIES));
+    }
+
+    @Test
     @Order(2)
     void aHostOnWhichAFlushHangsRebootsAndServesWithoutItsPeer() {
         String owner = site.owner();
