@@ -144,7 +144,10 @@ class VolumeFaultsTest {
                 GuestSite.CLAIM,
                 "fsfreeze --freeze ..; dmsetup suspend --nolockfs copies; sync /dev/drbd17000 >/dev/null 2>&1 &");
         site.await(owner, "grep ' ap:1 ' /proc/drbd");
-        site.on(owner, "drbdsetup-84 suspend-io 17000; dmsetup resume copies");
+        // The command may wait for a write of the metadata.
+        site.on(owner, "drbdsetup-84 suspend-io 17000 >/dev/null 2>&1 &");
+        site.await(owner, "grep ' C s' /proc/drbd");
+        site.on(owner, "dmsetup resume copies");
         site.await(owner, "grep ' lo:0 ' /proc/drbd");
     }
 
