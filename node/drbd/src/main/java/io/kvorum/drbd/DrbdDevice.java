@@ -190,7 +190,9 @@ final class DrbdDevice {
             flush();
             Files.deleteIfExists(unflushedMarker());
         }
-        Directories.sync(copy.path());
+        if (Files.isDirectory(copy.path())) {
+            Directories.sync(copy.path());
+        }
     }
 
     /** The helper creates this file before a resynchronization to this copy, and deletes it when all blocks are flushed. */

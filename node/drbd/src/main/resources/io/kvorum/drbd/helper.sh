@@ -19,7 +19,9 @@ case $1 in
     # A failure prevents the resynchronization. A device that an earlier release attached has no links.
     echo >>"$device/resynchronizations" || exit 1
     [ -L "$device/directory" ] || exit 0
-    touch "$unflushed" && sync "$unflushed" "$device/directory/"
+    # A copy in logical volumes outlasts its directory.
+    [ -d "$device/directory" ] || mkdir -m 700 "$(readlink "$device/directory")" || exit 1
+    touch "$unflushed" && sync "$unflushed" "$device/directory/" "$device/directory/.."
     ;;
   after-resync-target)
     [ -e "$unflushed" ] || exit 0
