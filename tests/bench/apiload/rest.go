@@ -8,7 +8,7 @@ import (
 
 const (
 	restPods = 24
-	// The measurement starts this long after the pods were created.
+	// The measurement starts this long after the pods are Ready.
 	restDelay = 5 * time.Minute
 	// The measurement lasts this many times as long as a timed load, to include the work that is done once a minute.
 	restDurations = 12
@@ -24,13 +24,13 @@ func restCase(b *bench) error {
 		return err
 	}
 	time.Sleep(restDelay)
-	var before []usage
+	var before, used []usage
 	l := load{name: "rest"}
 	elapsed, _ := b.observe(l, func() {
 		before = b.usageByHost()
 		time.Sleep(restDurations * b.duration)
+		used = b.usageByHost()
 	})
-	used := b.usageByHost()
 	for host := range used {
 		used[host].cpu += used[host].childCPU - before[host].cpu - before[host].childCPU
 		used[host].writtenMB -= before[host].writtenMB
