@@ -21,9 +21,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves a claim from a local-path volume to a new replicated one. A claim's class and volume are immutable, so it is deleted, which also keeps its
@@ -35,14 +37,26 @@ record ClaimMigration(StorageContext context, InstantSource clock) {
     private static final String IN_USE = "kubernetes.io/pvc-protection";
 
     private static final Duration PLACEMENT_TIMEOUT = Duration.ofMinutes(1);
+    /** Each repetition can restart the claim's pods. */
+    private static final int MAX_REPETITIONS = 5;
 
     /**
      * The state after the preparation.
      *
      * @param claim as JSON
      * @param result the volume that the claim gets; empty until the copy has ended
+     * @param repetitions how often another controller has created the claim first, with another class; null for none
      */
-    record Progress(String claim, String policy, String result, String error) {}
+    record Progress(
+            String claim,
+            String policy,
+            String result,
+            String error,
+            @Nullable Integer repetitions) {
+        Progress ended(String volume, String failure) {
+            return new Progress(claim, policy, volume, failure, repetitions);
+        }
+    }
 
     static ObjectKey reservedFor(ObjectKey claim) {
         return new ObjectKey(claim.namespace(), claim.name().replace(ReplicatedVolume.MIGRATING, ""));
@@ -71,7 +85,7 @@ record ClaimMigration(StorageContext context, InstantSource clock) {
             }
         } else if (progress.get().result().isEmpty()) {
             copy(old, progress.get());
-        } else {
+        } else if (original(progress.get()).map(this::stopPods).orElse(true)) {
             replaceClaim(old, progress.get());
         }
         return Result.again(Duration.ofSeconds(1));
@@ -102,7 +116,7 @@ record ClaimMigration(StorageContext context, InstantSource clock) {
         if (record.filter(found -> found.isRedundant() && found.formatted()).isPresent()) {
             save(
                     PersistentVolumes.withPolicy(old, "Retain"),
-                    new Progress(Json.text(claim), old.getSpec().getPersistentVolumeReclaimPolicy(), "", ""));
+                    new Progress(Json.text(claim), old.getSpec().getPersistentVolumeReclaimPolicy(), "", "", null));
         } else if (record.flatMap(VolumeRecord::peer).isEmpty()
                 && Instant.parse(target.getMetadata().getCreationTimestamp())
                         .plus(PLACEMENT_TIMEOUT)
@@ -142,17 +156,11 @@ record ClaimMigration(StorageContext context, InstantSource clock) {
         Optional<String> problem =
                 target.isEmpty() ? Optional.of("the new volume was deleted") : problem(old, target.get());
         if (problem.isPresent()) {
-            save(
-                    old,
-                    new Progress(
-                            progress.claim(),
-                            progress.policy(),
-                            old.getMetadata().getName(),
-                            problem.get()));
+            save(old, progress.ended(old.getMetadata().getName(), problem.get()));
         } else if (target.flatMap(PersistentVolumes::read)
                 .filter(volume -> volume.ownerReport().results().filled())
                 .isPresent()) {
-            save(old, new Progress(progress.claim(), progress.policy(), targetName(old), ""));
+            save(old, progress.ended(targetName(old), ""));
         } else {
             String path = old.getSpec().getLocal() != null
                     ? old.getSpec().getLocal().getPath()
@@ -216,10 +224,29 @@ record ClaimMigration(StorageContext context, InstantSource clock) {
         // Until the new claim is bound, the policy Delete could apply to the previous one.
         if (original(progress).isEmpty()
                 && reserved.getSpec().getClaimRef().getUid() != null
-                && "Bound".equals(reserved.getStatus().getPhase())) {
+                && "Bound".equals(reserved.getStatus().getPhase())
+                && !repeatForWrongClass(old, progress, reserved)) {
             context.api().change(reserved, live -> PersistentVolumes.withPolicy(live, progress.policy()));
             finish(old, progress.error());
         }
+    }
+
+    /** Replaces the claim again if a StatefulSet was faster, because the class of its template would decide about expansion. */
+    private boolean repeatForWrongClass(PersistentVolume old, Progress progress, PersistentVolume bound) {
+        PersistentVolumeClaim saved = Json.read(progress.claim(), PersistentVolumeClaim.class);
+        int repetitions = Objects.requireNonNullElse(progress.repetitions(), 0);
+        Optional<String> wrong = context.api()
+                .find(PersistentVolumeClaim.class, ObjectKey.of(saved))
+                .filter(claim -> !Objects.equals(
+                        VolumeMatch.className(claim), bound.getSpec().getStorageClassName()))
+                .map(claim -> claim.getMetadata().getUid())
+                .filter(bound.getSpec().getClaimRef().getUid()::equals);
+        if (wrong.isEmpty() || !progress.error().isEmpty() || repetitions >= MAX_REPETITIONS) {
+            return false;
+        }
+        saved.getMetadata().setUid(wrong.get());
+        save(old, new Progress(Json.text(saved), progress.policy(), progress.result(), "", repetitions + 1));
+        return true;
     }
 
     private PersistentVolume reserve(PersistentVolumeClaim saved, Progress progress) {
