@@ -2,6 +2,7 @@ package io.kvorum.e2e.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.ImageScript;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
@@ -9,10 +10,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which files the self-extracting binary keeps on disk, with a small fake payload. */
 final class SelfExtractingTest {
@@ -26,28 +30,27 @@ final class SelfExtractingTest {
     }
 
     @BeforeEach
-    void pack() throws IOException {
+    void prepare() throws IOException {
         ImageScript.write(directory.resolve("packed/bin/k3s"), "#!/bin/sh\necho works\n");
         // Fake root, so that any user who runs this test unpacks to root's location.
         ImageScript.write(directory.resolve("path/id"), "#!/bin/sh\necho 0\n");
+        ImageScript.write(directory.resolve("path/zstd"), "#!/bin/sh\necho the host has no zstd >&2; exit 127\n");
         String script = """
-                lines=$(wc -l <"$1")
-                sed -e "s/@HASH@/newest/" -e "s/@FIRST_LINE@/$((lines + 1))/" "$1" >"$2/program"
-                tar -C "$2/packed" -cz . >>"$2/program"
-                chmod 755 "$2/program"
+                cd "$1"
+                cp -a --parents programs/start programs/*/zstd programs/lib/ld.so programs/lib/lib[clz]*.so* "$2"
                 """;
         new Shell()
                 .run(
                         LIMIT,
-                        List.of(
-                                "sh",
-                                "-euc",
-                                script,
-                                "pack",
-                                Lab.repository()
-                                        .resolve("dist/install/self-extracting")
-                                        .toString(),
-                                directory.toString()))
+                        List.of("sh", "-euc", script, "copy", Distribution.DIRECTORY.toString(), directory + "/packed"))
+                .expectSuccess();
+        pack("1");
+    }
+
+    private void pack(String level) {
+        String script = Lab.repository().resolve("dist/pack").toString();
+        new Shell()
+                .run(LIMIT, List.of(script, directory + "/packed", "newest", level, directory + "/program"))
                 .expectSuccess();
     }
 
@@ -56,11 +59,40 @@ final class SelfExtractingTest {
     }
 
     private String run(String... command) {
+        return attempt(command).expectSuccess();
+    }
+
+    private Shell.Outcome attempt(String... command) {
         return new Shell()
                 .with("PATH", directory.resolve("path") + ":" + System.getenv("PATH"))
                 .with("K3S_DATA_DIR", directory.resolve("k3s").toString())
-                .run(LIMIT, List.of(command))
-                .expectSuccess();
+                .run(LIMIT, List.of(command));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "9"})
+    void aDamagedOrTruncatedFileIsNotUnpacked(String level) throws IOException {
+        pack(level);
+        Path program = directory.resolve("program");
+        byte[] whole = Files.readAllBytes(program);
+        byte[] flipped = whole.clone();
+        flipped[whole.length - 3] ^= 1;
+
+        for (byte[] damaged : List.of(flipped, Arrays.copyOf(whole, whole.length - 1), Arrays.copyOf(whole, 100_000))) {
+            Files.write(program, damaged);
+            assertThat(attempt(program.toString()).err()).contains("could not be unpacked");
+            assertThat(unpacked("")).isEmptyDirectory();
+        }
+
+        Files.write(program, whole);
+        unpack();
+        run(
+                "diff",
+                "-r",
+                "-x",
+                "complete",
+                directory + "/packed",
+                unpacked("newest").toString());
     }
 
     @Test
