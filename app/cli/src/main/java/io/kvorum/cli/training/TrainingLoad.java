@@ -20,8 +20,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Sends a server the requests that clusters commonly get, so that its AOT cache has the profiles of their code. The requests are mixed,
- * because code that was compiled for one kind of request is discarded when another arrives. Only {@code dist/train} runs it:
- * {@code TrainingLoad URL TLS_DIRECTORY ROUNDS}.
+ * because code that was compiled for one kind of request is discarded when another arrives. Only the training runs it:
+ * {@code TrainingLoad URL TLS_DIRECTORY FIRST_ROUND END_ROUND}. Round 0 creates the objects that all rounds use.
  */
 final class TrainingLoad {
     private static final int WORKERS = 12;
@@ -50,27 +50,40 @@ final class TrainingLoad {
 
     public static void main(String[] args) throws IOException, InterruptedException, ExecutionException {
         TrainingLoad load = new TrainingLoad(URI.create(args[0]), Path.of(args[1]));
-        load.run(Integer.parseInt(args[2]));
+        int first = Integer.parseInt(args[2]);
+        if (first == 0) {
+            load.prepare();
+        }
+        load.run(first, Integer.parseInt(args[3]));
         if (load.rejected.sum() > 0) {
             System.err.println("train: the server rejected " + load.rejected.sum() + " requests");
         }
     }
 
-    private void run(int rounds) throws IOException, InterruptedException, ExecutionException {
-        try (TrainingClient admin = connect("");
-                TrainingClient account = connect(token(admin));
-                ExecutorService workers = Executors.newFixedThreadPool(WORKERS, Threads.platform("training"))) {
+    private void prepare() throws IOException, InterruptedException {
+        try (TrainingClient admin = connect("")) {
             admin.create(CORE + "configmaps", "{'metadata':{'name':'watched'}}");
             admin.create(
                     CORE + "services",
                     "{'metadata':{'name':'web'},'spec':{'selector':{'app':'web-0'},'ports':[{'port':80}]}}");
+            admin.create(CORE + "serviceaccounts", "{'metadata':{'name':'operator'}}");
+            admin.create("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", """
+                    {'metadata':{'name':'operator'},'roleRef':{'kind':'ClusterRole','name':'cluster-admin'},
+                     'subjects':[{'kind':'ServiceAccount','namespace':'default','name':'operator'}]}""");
+        }
+    }
+
+    private void run(int first, int end) throws IOException, InterruptedException, ExecutionException {
+        try (TrainingClient admin = connect("");
+                TrainingClient account = connect(token(admin));
+                ExecutorService workers = Executors.newFixedThreadPool(WORKERS, Threads.platform("training"))) {
             for (int i = 0; i < 12; i++) {
                 admin.watch(CORE + "configmaps", "fieldSelector=metadata.name%3Dwatched", i % 3 == 0 ? PROTOBUF : JSON);
                 admin.watch("/api/v1/pods", "fieldSelector=spec.nodeName%3Dnode-" + i, PROTOBUF);
             }
             account.watch(CORE + "pods", "labelSelector=tier%3Dfront", JSON);
             List<Callable<Integer>> tasks = new ArrayList<>();
-            for (int i = 0; i < rounds; i++) {
+            for (int i = first; i < end; i++) {
                 int round = i;
                 tasks.add(() -> round(round % 4 == 3 ? account : admin, round));
             }
@@ -85,16 +98,12 @@ final class TrainingLoad {
     }
 
     private static String token(TrainingClient admin) throws IOException, InterruptedException {
-        admin.create(CORE + "serviceaccounts", "{'metadata':{'name':'operator'}}");
-        admin.create("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", """
-                {'metadata':{'name':'operator'},'roleRef':{'kind':'ClusterRole','name':'cluster-admin'},
-                 'subjects':[{'kind':'ServiceAccount','namespace':'default','name':'operator'}]}""");
         byte[] issued = admin.create(CORE + "serviceaccounts/operator/token", "{'spec':{}}");
         return JsonMapper.shared().readTree(issued).at("/status/token").asString();
     }
 
     private int round(TrainingClient client, int round) throws IOException, InterruptedException {
-        String encoding = round % 3 == 0 ? PROTOBUF : JSON;
+        String encoding = round % 3 == 0 ? JSON : PROTOBUF;
         if (round < NODES) {
             node(client, "node-" + round);
         }
