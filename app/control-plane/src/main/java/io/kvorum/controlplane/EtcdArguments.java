@@ -24,7 +24,9 @@ import javax.net.ssl.X509TrustManager;
 /** Parses {@code --etcd-arg}. Immutable. */
 public final class EtcdArguments {
     private static final ComponentArgument HEARTBEAT = ComponentArgument.of(
-                    "heartbeat-interval", "integer", "Raft heartbeat interval in milliseconds")
+                    "heartbeat-interval",
+                    "integer",
+                    "Raft heartbeat interval in milliseconds; the default is at most a third of the election timeout")
             .withDefault(Timings.DEFAULT.heartbeat().toMillis());
     private static final ComponentArgument ELECTION = ComponentArgument.of(
                     "election-timeout", "integer", "Raft election timeout in milliseconds")
@@ -87,8 +89,9 @@ public final class EtcdArguments {
 
     /** @throws OperatorError if a value is invalid, as do the other methods */
     public Timings timings() {
-        int heartbeat = values.number(HEARTBEAT);
         int election = values.number(ELECTION);
+        int heartbeat =
+                values.isSet(HEARTBEAT) ? values.number(HEARTBEAT) : Math.min(values.number(HEARTBEAT), election / 3);
         try {
             return new Timings(Duration.ofMillis(heartbeat), Duration.ofMillis(election));
         } catch (IllegalArgumentException e) {

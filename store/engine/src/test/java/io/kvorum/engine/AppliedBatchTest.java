@@ -55,7 +55,7 @@ class AppliedBatchTest {
         Entry.Id id = waiters.nextId();
         Bytes entry = EntryCodec.encode(new Entry(id, Instant.EPOCH, 0, new Command.Transact(PUT)), true);
         List<StateMachine.Committed> entries = List.of(new StateMachine.Committed(new LogPosition(1, 1), entry));
-        try (var _ = waiters.enter(id, entry)) {
+        try (var _ = waiters.enter(id, entry, false)) {
             replica.get().write(writer -> {
                 var batch = new AppliedBatch(entries, 0, writer, waiters, (command, changes, isAwaited) -> {
                     Applied applied = writer.apply(command, changes, isAwaited);

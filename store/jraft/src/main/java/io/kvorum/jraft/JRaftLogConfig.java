@@ -67,10 +67,10 @@ public record JRaftLogConfig(
      */
     public record Timings(Duration heartbeat, Duration election) {
         /**
-         * etcd's heartbeat interval, and half of its election timeout: a killed leader is replaced in a measured 0.6 to 0.8 s instead of
-         * 1.7 to 2.0 s. With pre-vote, a late heartbeat costs only one round of requests.
+         * Half of etcd's election timeout, with three heartbeats in it. Heartbeats are most of an idle member's work. With pre-vote, a
+         * late one costs only one round of requests.
          */
-        public static final Timings DEFAULT = new Timings(Duration.ofMillis(100), Duration.ofMillis(500));
+        public static final Timings DEFAULT = new Timings(Duration.ofMillis(166), Duration.ofMillis(500));
 
         public Timings {
             if (heartbeat.toMillis() < 10 || election.toMillis() < 2 * heartbeat.toMillis()) {

@@ -64,6 +64,7 @@ final class Proposals {
     private final ScheduledExecutorService timers;
     private final DiskSpaceGuard space;
     private final UndecidedEntries undecided;
+    private final SharedSync sharedSync;
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final Set<Ticket> open = ConcurrentHashMap.newKeySet();
@@ -88,6 +89,8 @@ final class Proposals {
         this.leader = leader;
         this.rejections = rejections;
         this.timers = timers;
+        this.sharedSync = new SharedSync(
+                (task, delay) -> timers.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS), System::nanoTime);
     }
 
     void propose(Proposal proposal) {
@@ -131,7 +134,7 @@ final class Proposals {
     private void hand(Ticket ticket) {
         open.add(ticket);
         if (node.isLeader(false)) {
-            offer(ticket.proposal.entry().asReadOnlyBuffer(), end -> handed(ticket, end));
+            offer(ticket.proposal.entry().asReadOnlyBuffer(), ticket.proposal.canWait(), end -> handed(ticket, end));
             return;
         }
         PeerId peer = leader.get();
@@ -147,12 +150,16 @@ final class Proposals {
         void ended(Optional<Rejection> rejection);
     }
 
-    private void offer(ByteBuffer entry, End end) {
+    private void offer(ByteBuffer entry, boolean canWait, End end) {
         // JRaft needs an array-backed buffer.
         ByteBuffer copy = ByteBuffer.allocate(entry.remaining()).put(entry).flip();
+        sharedSync.add(canWait, () -> append(copy, end));
+    }
+
+    private void append(ByteBuffer entry, End end) {
         Closure done = status -> end.ended(rejection(status));
         try {
-            node.apply(new Task(copy, done));
+            node.apply(new Task(entry, done));
         } catch (IllegalStateException _) {
             end.ended(Optional.of(new Rejection.Stopped("this member is stopping")));
         }
@@ -181,6 +188,7 @@ final class Proposals {
         var request = ForwardRequest.newBuilder()
                 .setServerId(selfName)
                 .setEntry(entry)
+                .setCanWait(ticket.proposal.canWait())
                 .build();
         var _ = client.ask(peer, request, FORWARD_TIMEOUT)
                 .whenComplete((answer, failure) ->
@@ -249,7 +257,7 @@ final class Proposals {
             return;
         }
         AtomicBoolean ended = new AtomicBoolean();
-        offer(request.getEntry().asReadOnlyByteBuffer(), end -> {
+        offer(request.getEntry().asReadOnlyByteBuffer(), request.getCanWait(), end -> {
             if (ended.compareAndSet(false, true)) {
                 leave(size);
                 reply.accept(response(end));

@@ -6,6 +6,11 @@ import io.kvorum.model.Bytes;
 public interface Proposal {
     Bytes entry();
 
+    /** Returns true if the log may delay the entry for a fraction of a second, to write it together with others. */
+    default boolean canWait() {
+        return false;
+    }
+
     /** Reports that the entry will not or might not be committed. Called at most once, on a thread of the log; must not block. */
     void rejected(Rejection rejection);
 

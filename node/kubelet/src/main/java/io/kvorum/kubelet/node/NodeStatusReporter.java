@@ -98,7 +98,9 @@ public final class NodeStatusReporter implements AutoCloseable {
                 .build(withApiMessage(this::register));
         this.lookupTask =
                 apiTask("node-lookup", RETRY).after(LOOKUP_DELAY).every(RETRY).build(this::lookUp);
-        this.leaseTask = apiTask("node-lease", LONGEST_BACKOFF).every(renewal).build(withApiMessage(this::renewLease));
+        this.leaseTask = apiTask("node-lease", LONGEST_BACKOFF)
+                .every(() -> LeaseSchedule.untilNext(clock.instant(), renewal))
+                .build(withApiMessage(this::renewLease));
         this.statusTask = apiTask("node-status", LONGEST_BACKOFF)
                 .after(NOT_READY_CHECK_INTERVAL)
                 .every(() -> isTroubled ? NOT_READY_CHECK_INTERVAL : updateInterval)

@@ -4,6 +4,7 @@ import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.engine.entry.ClusterVersion;
 import io.kvorum.engine.entry.Entry;
 import io.kvorum.engine.entry.EntryCodec;
+import io.kvorum.engine.entry.HeartbeatWrites;
 import io.kvorum.engine.state.Health;
 import io.kvorum.model.Bytes;
 import io.kvorum.mvcc.Applied;
@@ -77,7 +78,7 @@ public final class Proposer {
             throw new StoreException.TooLarge(entry.length(), config.maxRequestBytes());
         }
         rejectUnreadable(entry);
-        Waiters.Waiter waiter = parts.waiters().enter(id, entry);
+        Waiters.Waiter waiter = parts.waiters().enter(id, entry, HeartbeatWrites.isNodeLease(command));
         try {
             log.propose(waiter);
         } catch (RuntimeException e) {

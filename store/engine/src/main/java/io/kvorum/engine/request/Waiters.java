@@ -45,8 +45,8 @@ public final class Waiters {
     }
 
     /** @throws StoreException.Busy if too many requests are in flight */
-    public Waiter enter(Entry.Id id, Bytes entry) {
-        Waiter waiter = new Waiter(id.number(), entry);
+    public Waiter enter(Entry.Id id, Bytes entry, boolean canWait) {
+        Waiter waiter = new Waiter(id.number(), entry, canWait);
         int countNow = count.incrementAndGet();
         long bytesNow = bytes.addAndGet(entry.length());
         if (countNow > maxWaiting || bytesNow > maxBytes) {
@@ -83,11 +83,18 @@ public final class Waiters {
     public final class Waiter implements Proposal, AutoCloseable {
         private final long number;
         private final Bytes entry;
+        private final boolean canWait;
         private final CompletableFuture<ProposalResult> result = new CompletableFuture<>();
 
-        private Waiter(long number, Bytes entry) {
+        private Waiter(long number, Bytes entry, boolean canWait) {
             this.number = number;
             this.entry = entry;
+            this.canWait = canWait;
+        }
+
+        @Override
+        public boolean canWait() {
+            return canWait;
         }
 
         @Override

@@ -1,6 +1,5 @@
 package io.kvorum.jraft.time;
 
-import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -30,16 +29,13 @@ public final class GcPauses {
     }
 
     public static GcPauses ofThisProcess() {
-        return new GcPauses(GcPauses::totalsOfThisProcess, System::nanoTime);
-    }
-
-    private static Totals totalsOfThisProcess() {
-        for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-            if (FULL_COLLECTORS.contains(collector.getName())) {
-                return new Totals(collector.getCollectionCount(), collector.getCollectionTime());
-            }
-        }
-        return new Totals(0, 0);
+        Supplier<Totals> totals = ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .filter(collector -> FULL_COLLECTORS.contains(collector.getName()))
+                .findFirst()
+                .<Supplier<Totals>>map(
+                        collector -> () -> new Totals(collector.getCollectionCount(), collector.getCollectionTime()))
+                .orElse(() -> new Totals(0, 0));
+        return new GcPauses(totals, System::nanoTime);
     }
 
     /**

@@ -8,7 +8,9 @@ import com.alipay.sofa.jraft.util.timer.Timer;
 import com.alipay.sofa.jraft.util.timer.TimerTask;
 import io.kvorum.jraft.threads.PriorityThreads;
 import io.kvorum.model.task.Threads;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +23,8 @@ import java.util.concurrent.TimeUnit;
 public final class TwoThreadTimers implements RaftTimerFactory, Timer, Scheduler {
     private final ScheduledThreadPoolExecutor threads =
             new ScheduledThreadPoolExecutor(2, PriorityThreads.by(Threads.platform("raft-timer")));
+    /** The time at which the newest timer of each call site expires. */
+    private final Map<Class<?>, Long> dueNanos = new ConcurrentHashMap<>();
 
     public TwoThreadTimers() {
         threads.setRemoveOnCancelPolicy(true);
@@ -78,9 +82,19 @@ public final class TwoThreadTimers implements RaftTimerFactory, Timer, Scheduler
         return Set.of();
     }
 
+    /**
+     * Shortens the delay by up to half if the timer then expires together with another one of the same call site. The heartbeats to all
+     * followers thus wake each thread once.
+     */
     @Override
     public ScheduledFuture<?> schedule(Runnable command, long delay, TimeUnit unit) {
-        return new Uninterrupted<>(threads.schedule(command, delay, unit));
+        long now = System.nanoTime();
+        long wanted = unit.toNanos(delay);
+        long due = dueNanos.merge(
+                command.getClass(),
+                now + wanted,
+                (other, own) -> own - other >= 0 && own - other <= wanted / 2 ? other : own);
+        return new Uninterrupted<>(threads.schedule(command, due - now, TimeUnit.NANOSECONDS));
     }
 
     @Override
