@@ -226,8 +226,7 @@ public final class Agent implements AutoCloseable {
     }
 
     private LoadBalancer balancer(JoiningNode node, List<X509Certificate> authorities) {
-        PingCheck check = parts.started(
-                "server health checks", new PingCheck(new ClusterCaTrustManager(authorities), CHECK_DEADLINE));
+        var check = new PingCheck(new ClusterCaTrustManager(authorities), CHECK_DEADLINE);
         var listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), config.balancerPort());
         LoadBalancer balancer = parts.started(
                 "load balancer",

@@ -23,6 +23,14 @@ public final class HttpsServer implements AutoCloseable {
         listener.start();
     }
 
+    /**
+     * Leaves each new connection to the kernel until the client sends data, for up to a second. A check that only connects then does not
+     * wake this process. Call it after {@link #start}.
+     */
+    public void ignoreConnectChecks() {
+        addresses().forEach(DeferredAccept::enable);
+    }
+
     /** Returns the bound addresses with their actual ports, in the configured order. */
     public List<InetSocketAddress> addresses() {
         return listener.addresses();

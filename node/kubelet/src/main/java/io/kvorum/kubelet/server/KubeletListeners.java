@@ -42,8 +42,9 @@ public final class KubeletListeners implements AutoCloseable {
             boolean isExcluded = address.isPresent() && !covers(configured, each);
             var clients = isExcluded ? Tls.ClientCertificates.NEEDED : Tls.ClientCertificates.WANTED;
             var tls = new Tls(listener.keys(), listener.callers(), clients, rules);
-            servers.started("kubelet API", new HttpsServer(HttpConfig.listeningOn(each), tls, endpoint))
-                    .start();
+            var server = servers.started("kubelet API", new HttpsServer(HttpConfig.listeningOn(each), tls, endpoint));
+            server.start();
+            server.ignoreConnectChecks(); // Other nodes probe this port twice a second.
         });
     }
 

@@ -31,6 +31,8 @@ public final class LoadBalancer implements AutoCloseable {
     private static final int BACKLOG = 128;
     /** The delay before checking a server again after one failed check. */
     private static final Duration DOUBT = Duration.ofMillis(50);
+    /** A server without connections is checked less often. If it has failed unnoticed, a connection loses one connect timeout. */
+    private static final int STANDBY_FACTOR = 6;
 
     private static final Comparator<Choice> PREFERENCE = Comparator.comparing(Choice::standing)
             .thenComparing(choice -> choice.upstream().isLastResort())
@@ -152,16 +154,27 @@ public final class LoadBalancer implements AutoCloseable {
         if (upstreams.containsKey(address)) {
             return;
         }
-        var upstream = new Upstream(address, config.spread(), config.timeout().steady());
+        var upstream = new Upstream(address, config.spread(), config.timeout().steady(), () -> checkSoon(address));
         upstreams.put(address, upstream);
         healthChecks.put(
                 address,
                 BackgroundTask.named("server-health-check")
                         .subject(address.authority())
-                        .every(() ->
-                                upstream.isDoubted() ? DOUBT : config.timeout().checkEvery())
+                        .every(() -> untilNextCheck(upstream))
                         .uninterruptible() // An interrupted check would count as a failed one.
                         .start(() -> check(upstream)));
+    }
+
+    private Duration untilNextCheck(Upstream upstream) {
+        Duration interval = config.timeout().checkEvery();
+        return upstream.isDoubted() ? DOUBT : interval.multipliedBy(upstream.isStandby() ? STANDBY_FACTOR : 1);
+    }
+
+    private synchronized void checkSoon(ServerAddress address) {
+        BackgroundTask task = healthChecks.get(address);
+        if (task != null) {
+            task.wake();
+        }
     }
 
     private void check(Upstream upstream) {

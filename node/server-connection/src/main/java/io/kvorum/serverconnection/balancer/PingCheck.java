@@ -1,34 +1,32 @@
 package io.kvorum.serverconnection.balancer;
 
-import io.kvorum.model.task.Threads;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Requests {@code /ping} over a reused TLS connection. The given trust manager decides whether to verify the host name, because a server
- * may be reached at an address that is not in its certificate yet.
+ * may be reached at an address that is not in its certificate yet. Blocking I/O wakes fewer threads than {@code HttpClient} does. Thread-safe.
  */
-public final class PingCheck implements HealthCheck, AutoCloseable {
-    private final Duration deadline;
-    private final HttpClient http;
+public final class PingCheck implements HealthCheck {
+    private static final int MAX_BODY_BYTES = 1024;
+
+    private final int timeoutMillis;
+    private final SSLSocketFactory sockets;
 
     /** @param trust trusts the cluster's server CA */
     public PingCheck(X509ExtendedTrustManager trust, Duration deadline) {
-        this.deadline = deadline;
-        this.http = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(context(trust))
-                .connectTimeout(deadline)
-                .executor(task -> Threads.start("server-check-http", task))
-                .build();
+        this.timeoutMillis = Math.toIntExact(deadline.toMillis());
+        this.sockets = context(trust).getSocketFactory();
     }
 
     private static SSLContext context(X509ExtendedTrustManager trust) {
@@ -44,20 +42,23 @@ public final class PingCheck implements HealthCheck, AutoCloseable {
     @Override
     public boolean isServing(ServerAddress server) {
         try {
-            HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + server.authority() + "/ping"))
-                    .timeout(deadline)
-                    .build();
-            return http.send(request, BodyHandlers.discarding()).statusCode() == 200;
+            var request = (HttpsURLConnection) URI.create("https://" + server.authority() + "/ping")
+                    .toURL()
+                    .openConnection(Proxy.NO_PROXY);
+            request.setSSLSocketFactory(sockets);
+            request.setConnectTimeout(timeoutMillis);
+            request.setReadTimeout(timeoutMillis);
+            request.setInstanceFollowRedirects(false);
+            if (request.getResponseCode() != HttpURLConnection.HTTP_OK) {
+                request.disconnect();
+                return false;
+            }
+            // The connection is reused only after its response has been read.
+            try (InputStream body = request.getInputStream()) {
+                return body.readNBytes(MAX_BODY_BYTES).length < MAX_BODY_BYTES;
+            }
         } catch (IOException | SecurityException | IllegalArgumentException unreachable) {
             return false;
-        } catch (InterruptedException ended) {
-            Thread.currentThread().interrupt();
-            return false;
         }
-    }
-
-    @Override
-    public void close() {
-        http.shutdownNow();
     }
 }

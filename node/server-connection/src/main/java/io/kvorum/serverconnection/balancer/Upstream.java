@@ -36,13 +36,16 @@ final class Upstream {
     private final long rank;
     private final Duration steady;
     private final Set<ProxiedConnection> passages = ConcurrentHashMap.newKeySet();
+    private final Runnable onUsed;
     private volatile boolean isRemoved;
     private volatile boolean lastResort;
     private Standing standing = Standing.UNKNOWN;
     private int failures;
     private long returnedNanos;
 
-    Upstream(ServerAddress address, String spread, Duration steady) {
+    /** @param onUsed called when a server without connections gets one */
+    Upstream(ServerAddress address, String spread, Duration steady, Runnable onUsed) {
+        this.onUsed = onUsed;
         this.address = address;
         this.rank = mixed(spread + " " + address);
         this.steady = steady;
@@ -79,6 +82,11 @@ final class Upstream {
     /** Returns true if this server has just failed a check, so that the next check decides its state. */
     synchronized boolean isDoubted() {
         return failures > 0 && standing != Standing.FAILED;
+    }
+
+    /** Returns true if this server is healthy and no connection depends on it. */
+    synchronized boolean isStandby() {
+        return standing == Standing.SERVING && failures == 0 && passages.isEmpty();
     }
 
     /** Records the result of a health check or a connection. */
@@ -126,10 +134,14 @@ final class Upstream {
      * Registers a connection to this server. Returns false if the server has failed meanwhile; the connection then tries another server.
      */
     boolean admit(ProxiedConnection passage) {
+        boolean wasUnused = passages.isEmpty();
         passages.add(passage);
         if (isRemoved) {
             passages.remove(passage);
             return false;
+        }
+        if (wasUnused) {
+            onUsed.run();
         }
         return true;
     }

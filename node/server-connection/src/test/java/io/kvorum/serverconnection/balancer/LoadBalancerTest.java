@@ -111,6 +111,18 @@ class LoadBalancerTest {
     }
 
     @Test
+    void aServerIsOnStandbyOnlyWhileItPassesItsChecks() {
+        var upstream = new Upstream(one.address(), "node", SHORT.steady(), () -> {});
+        assertThat(upstream.isStandby()).isFalse();
+
+        upstream.report(true);
+        assertThat(upstream.isStandby()).isTrue();
+
+        upstream.report(false);
+        assertThat(upstream.isStandby()).isFalse();
+    }
+
+    @Test
     void aRecoveredServerGetsNewConnectionsOnceItIsStable() throws IOException {
         LoadBalancer balancer = balancer(one.url());
         balancer.servers(List.of(one.address(), two.address()));
@@ -243,8 +255,8 @@ class LoadBalancerTest {
     void nodesPreferDifferentServers() {
         List<Boolean> prefersOne = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            var first = new Upstream(one.address(), "node-" + i, SHORT.steady());
-            var second = new Upstream(two.address(), "node-" + i, SHORT.steady());
+            var first = new Upstream(one.address(), "node-" + i, SHORT.steady(), () -> {});
+            var second = new Upstream(two.address(), "node-" + i, SHORT.steady(), () -> {});
             prefersOne.add(Long.compareUnsigned(first.rank(), second.rank()) < 0);
         }
 
