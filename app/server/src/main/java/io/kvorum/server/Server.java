@@ -87,7 +87,7 @@ public final class Server implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
     private static final Duration BOOTSTRAP_LIMIT = Duration.ofMinutes(1);
     private static final Duration KUBELET_LIMIT = Duration.ofMinutes(2);
-    private static final Duration STORE_CHECK = Duration.ofMillis(250);
+    private static final Duration STORE_CHECK = Duration.ofSeconds(1);
     /** Time for in-flight requests to finish when the server stops. */
     private static final Duration DRAIN = Duration.ofSeconds(5);
 

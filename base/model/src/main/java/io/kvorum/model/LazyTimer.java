@@ -16,8 +16,8 @@ import java.util.concurrent.locks.LockSupport;
  * deadline that is set or cancelled. This timer passes a deadline to the JDK only when the deadline is near. Thread-safe.
  */
 public final class LazyTimer {
-    private static final long SWEEP_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long NEAR_NANOS = 2 * SWEEP_NANOS;
+    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
+    private static final long NEAR_NANOS = 2 * SWEEP_INTERVAL.toNanos();
 
     private final Set<Timeout> distant = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isSweepScheduled = new AtomicBoolean();
@@ -67,7 +67,7 @@ public final class LazyTimer {
 
     private void scheduleSweep() {
         if (!isSweepScheduled.get() && isSweepScheduled.compareAndSet(false, true)) {
-            after(SWEEP_NANOS, this::sweep);
+            after(TimerGrid.align(SWEEP_INTERVAL).toNanos(), this::sweep);
         }
     }
 

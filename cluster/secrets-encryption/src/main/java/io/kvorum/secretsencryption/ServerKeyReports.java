@@ -43,7 +43,7 @@ final class ServerKeyReports implements AutoCloseable {
     /** The time that a server of an external datastore may need to discover the other servers. */
     private static final Duration DISCOVERY = Duration.ofSeconds(30);
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration ASK_EVERY = Duration.ofMillis(50);
 
     private final Store store;
@@ -53,7 +53,7 @@ final class ServerKeyReports implements AutoCloseable {
     private final BackgroundTask task;
     private final long startNanos = System.nanoTime();
     private volatile List<String> providerKeys = List.of();
-    private volatile String told = "";
+    private volatile @Nullable Report published;
     /** Used only by the task. */
     private boolean isSealed;
 
@@ -63,6 +63,18 @@ final class ServerKeyReports implements AutoCloseable {
      * @param member its member ID
      */
     record Self(String member, String node) {}
+
+    private record Report(EncryptionState onDisk, List<String> providerKeys) {
+        String json(String node) {
+            return JsonMapper.shared()
+                    .createObjectNode()
+                    .put("node", node)
+                    .put("revision", onDisk.revision().value())
+                    .put("hash", onDisk.hash())
+                    .set(PROVIDER_KEYS, JsonMapper.shared().valueToTree(providerKeys))
+                    .toString();
+        }
+    }
 
     ServerKeyReports(Store store, SecretsAtRest secrets, Self self, Supplier<List<ClusterMember>> members) {
         this.store = store;
@@ -100,20 +112,13 @@ final class ServerKeyReports implements AutoCloseable {
     SecretsAtRest.Look look() {
         SecretsAtRest.Look found = secrets.look(Consistency.SERIALIZABLE);
         secrets.catchUpOnDisk();
-        EncryptionState onDisk = secrets.stateOnDisk();
-        String report = JsonMapper.shared()
-                .createObjectNode()
-                .put("node", self.node())
-                .put("revision", onDisk.revision().value())
-                .put("hash", onDisk.hash())
-                .set(PROVIDER_KEYS, JsonMapper.shared().valueToTree(providerKeys))
-                .toString();
-        if (!report.equals(told)) {
+        var report = new Report(secrets.stateOnDisk(), providerKeys);
+        if (!report.equals(published)) {
             store.txn(new Operation.Txn(
                     List.of(),
-                    List.of(new Operation.Put(Key.of(PREFIX + self.member()), Bytes.utf8(report))),
+                    List.of(new Operation.Put(Key.of(PREFIX + self.member()), Bytes.utf8(report.json(self.node())))),
                     List.of()));
-            told = report;
+            published = report;
         }
         return found;
     }

@@ -9,6 +9,7 @@ import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.PodResourceClaims;
+import io.kvorum.model.TimerGrid;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.model.task.FailureLog;
 import io.kvorum.model.task.Threads;
@@ -167,7 +168,8 @@ public final class Scheduler implements AutoCloseable {
         }
         if (pod.isEmpty()) {
             task.idle(() -> {
-                inbox.await(queue.nanosUntilDue(queueNanos(), POLL.toNanos()), !queue.isEmpty());
+                inbox.await(
+                        queue.nanosUntilDue(queueNanos(), TimerGrid.align(POLL).toNanos()), !queue.isEmpty());
                 return true;
             });
         } else if (++attempts % ATTEMPTS_PER_YIELD == 0) {

@@ -1,5 +1,6 @@
 package io.kvorum.network;
 
+import io.kvorum.model.TimerGrid;
 import io.kvorum.model.task.BackgroundTask;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -22,7 +23,7 @@ public final class PendingChanges {
     public boolean await(BackgroundTask task, Duration timeout) throws InterruptedException {
         if (!isPending) {
             task.progressed();
-            isPending = task.idle(() -> signals.poll(timeout.toMillis(), TimeUnit.MILLISECONDS)) != null;
+            isPending = task.idle(() -> signals.poll(TimerGrid.align(timeout).toNanos(), TimeUnit.NANOSECONDS)) != null;
         }
         return isPending;
     }

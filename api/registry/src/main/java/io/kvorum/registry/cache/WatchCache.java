@@ -12,6 +12,7 @@ import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.LazyTimer;
 import io.kvorum.model.Revision;
+import io.kvorum.model.TimerGrid;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.mvcc.Event;
 import io.kvorum.mvcc.KeyValue;
@@ -332,7 +333,7 @@ public final class WatchCache implements AutoCloseable {
 
     private void follow(WatchStream stream) throws InterruptedException {
         while (!task.isClosed()) {
-            Optional<WatchBatch> batch = task.idle(() -> stream.next(TIMEOUT));
+            Optional<WatchBatch> batch = task.idle(() -> stream.next(TimerGrid.align(TIMEOUT)));
             if (batch.isPresent()) {
                 hand(batch.get().events());
                 keepBudgets(batch.get().events());

@@ -1,5 +1,6 @@
 package io.kvorum.model.task;
 
+import io.kvorum.model.TimerGrid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,7 @@ public final class BackgroundTask implements AutoCloseable {
 
     private final Builder settings;
     private final Step step;
+    private final Optional<TaskRegistry> registry;
     private final TaskMonitor monitor;
     private final Thread thread;
     private volatile boolean isWoken;
@@ -41,8 +43,10 @@ public final class BackgroundTask implements AutoCloseable {
     private BackgroundTask(Builder settings, Step step) {
         this.settings = settings;
         this.step = step;
+        this.registry = settings.registry.or(TaskRegistry::installed);
         this.monitor = new TaskMonitor(
                 new TaskMonitor.Settings(settings.name, settings.subject, settings.deadline, settings.isNeededForPods),
+                registry.map(each -> each.usageOf(settings.name)).orElseGet(TaskUsage::new),
                 settings.nanoTime);
         this.thread = (settings.isOnPlatformThread ? Threads.platform(settings.name) : Threads.virtual(settings.name))
                 .newThread(this::run);
@@ -110,7 +114,6 @@ public final class BackgroundTask implements AutoCloseable {
     }
 
     private void run() {
-        Optional<TaskRegistry> registry = settings.registry.or(TaskRegistry::installed);
         registry.ifPresent(each -> each.add(this));
         try {
             pause(settings.initialDelay, true);
@@ -133,7 +136,7 @@ public final class BackgroundTask implements AutoCloseable {
             if (settings.isOnce) {
                 cancel();
             }
-            pause(interval, true);
+            pause(interval.compareTo(FOREVER) < 0 ? TimerGrid.align(interval) : FOREVER, true);
         } catch (Throwable failure) { // the top of the thread
             if (!isClosed) {
                 boolean isExpected = settings.expected.stream().anyMatch(type -> type.isInstance(failure));
@@ -182,7 +185,7 @@ public final class BackgroundTask implements AutoCloseable {
             return this;
         }
 
-        /** Sets the pause after each successful run. */
+        /** Sets the pause after each successful run. A pause of whole seconds ends on the {@link TimerGrid}. */
         public Builder every(Duration interval) {
             return every(() -> interval);
         }

@@ -26,6 +26,7 @@ final class TaskMonitor {
     private record Failures(long since, int count, State state, String reason) {}
 
     private final Settings settings;
+    private final TaskUsage usage;
     private final LongSupplier nanoTime;
     private long busySince = NEVER;
     private long lastSuccess = NEVER;
@@ -35,24 +36,32 @@ final class TaskMonitor {
     /** The worst state that was logged since the last success. */
     private State logged = State.HEALTHY;
 
-    TaskMonitor(Settings settings, LongSupplier nanoTime) {
+    TaskMonitor(Settings settings, TaskUsage usage, LongSupplier nanoTime) {
+        this.usage = usage;
         this.settings = settings;
         this.nanoTime = nanoTime;
     }
 
     synchronized void busy() {
         busySince = nanoTime.getAsLong();
+        usage.wokeUp();
     }
 
     synchronized void idle() {
-        busySince = NEVER;
+        if (busySince != NEVER) {
+            usage.worked(nanoTime.getAsLong() - busySince);
+            busySince = NEVER;
+        }
     }
 
     void succeeded() {
         boolean wasLogged;
         synchronized (this) {
             lastSuccess = nanoTime.getAsLong();
-            busySince = busySince == NEVER ? NEVER : lastSuccess;
+            if (busySince != NEVER) {
+                usage.worked(lastSuccess - busySince);
+                busySince = lastSuccess;
+            }
             failures = null;
             wasLogged = logged != State.HEALTHY;
             logged = State.HEALTHY;
@@ -70,7 +79,7 @@ final class TaskMonitor {
         boolean isLogged;
         synchronized (this) {
             lastFailure = nanoTime.getAsLong();
-            busySince = NEVER;
+            idle();
             count = failures == null ? 1 : failures.count() + 1;
             failures = new Failures(failures == null ? lastFailure : failures.since(), count, state, reason);
             boolean isFirstInInterval = lastLog == NEVER || isOlder(lastLog, LOG_INTERVAL);

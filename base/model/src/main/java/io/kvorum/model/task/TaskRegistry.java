@@ -3,8 +3,11 @@ package io.kvorum.model.task;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The running background tasks of a process, and the source of every report on their health. Thread-safe.
  *
- * <p>A node installs its registry as the JVM's handler of uncaught exceptions, where each task finds it when it starts. So no task can be
+ * <p>A node installs its registry as the JVM's handler of uncaught exceptions, where each task finds it when it is built. So no task can be
  * left out. Without an installed registry, as in the test library, tasks are retried and logged but not listed.
  */
 public final class TaskRegistry implements Thread.UncaughtExceptionHandler {
@@ -20,6 +23,8 @@ public final class TaskRegistry implements Thread.UncaughtExceptionHandler {
     private static final Duration HANG_CHECK_INTERVAL = Duration.ofSeconds(30);
 
     private final Set<BackgroundTask> tasks = ConcurrentHashMap.newKeySet();
+    /** Bounded, because task names are constants. */
+    private final Map<String, TaskUsage> usage = new ConcurrentHashMap<>();
 
     /** Installs a registry for the rest of the process's life, or returns the one that is installed. */
     public static synchronized TaskRegistry install() {
@@ -53,6 +58,15 @@ public final class TaskRegistry implements Thread.UncaughtExceptionHandler {
     /** Returns the tasks that have failed or hang. */
     public List<TaskHealth> broken() {
         return all().stream().filter(TaskHealth::isBroken).toList();
+    }
+
+    /** Returns the work done since the process started, by task name. */
+    public SortedMap<String, TaskUsage> usage() {
+        return new TreeMap<>(usage);
+    }
+
+    TaskUsage usageOf(String name) {
+        return usage.computeIfAbsent(name, _ -> new TaskUsage());
     }
 
     void add(BackgroundTask task) {

@@ -40,6 +40,23 @@ class BackgroundTaskTest {
     }
 
     @Test
+    void usageCountsRunsWithoutTheirWaitsAndOutlivesTheTask() {
+        var self = new AtomicReference<BackgroundTask>();
+        self.set(task().untilSuccess().build(() -> {
+            advance(Duration.ofSeconds(1));
+            self.get().progressed();
+            self.get().idle(() -> nanos.addAndGet(Duration.ofHours(1).toNanos()));
+            advance(Duration.ofSeconds(2));
+        }));
+        self.get().start();
+        await(() -> self.get().isClosed() && registry.all().isEmpty());
+
+        assertThat(registry.usage().get("sample"))
+                .extracting(TaskUsage::wakeUps, TaskUsage::busyTime)
+                .containsExactly(2L, Duration.ofSeconds(3));
+    }
+
+    @Test
     void anErrorIsReportedAndTheTaskRecovers() {
         var isBroken = new AtomicBoolean(true);
         try (var task = task().subject("one").start(() -> {

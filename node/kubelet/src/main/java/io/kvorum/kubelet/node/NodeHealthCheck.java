@@ -28,12 +28,17 @@ public final class NodeHealthCheck {
     /** A task that recovers within this time does not make the node not Ready. */
     private static final Duration FAILURE_GRACE = Duration.ofSeconds(10);
 
+    private static final Duration IMAGE_LIST_INTERVAL = Duration.ofSeconds(10);
+
+    private record ImageList(List<NodeHealth.NodeImage> images, long atNanos) {}
+
     private final CriClient cri;
     private final TaskRegistry tasks;
     private final BooleanSupplier runtimeIsUp;
     private final Supplier<Pressure> pressure;
     private final Supplier<List<String>> volumesInUse;
     private final Supplier<SortedMap<String, DeviceCount>> devices;
+    private volatile ImageList imageList = new ImageList(List.of(), 0);
     private volatile boolean isShuttingDown;
     private volatile StatusResponse runtimeStatus = StatusResponse.getDefaultInstance();
     private volatile String runtimeVersion = "containerd://unknown";
@@ -62,7 +67,7 @@ public final class NodeHealthCheck {
                 conditions.contains(EvictionSignal.Condition.MEMORY),
                 conditions.contains(EvictionSignal.Condition.DISK),
                 conditions.contains(EvictionSignal.Condition.PIDS),
-                trouble.isPresent() ? List.of() : images(),
+                trouble.isPresent() ? List.of() : recentImages(),
                 volumesInUse.get(),
                 devices.get(),
                 runtimeStatus);
@@ -119,6 +124,15 @@ public final class NodeHealthCheck {
                 : "container runtime not ready";
         return "%s: %s=false reason:%s message:%s"
                 .formatted(what, condition.getType(), condition.getReason(), condition.getMessage());
+    }
+
+    private List<NodeHealth.NodeImage> recentImages() {
+        ImageList last = imageList;
+        if (last.images().isEmpty() || System.nanoTime() - last.atNanos() >= IMAGE_LIST_INTERVAL.toNanos()) {
+            last = new ImageList(List.copyOf(images()), System.nanoTime());
+            imageList = last;
+        }
+        return last.images();
     }
 
     private List<NodeHealth.NodeImage> images() {

@@ -195,9 +195,7 @@ public final class KubeletEndpoint implements Endpoint {
 
     private void metrics(Exchange exchange, List<String> path) throws IOException {
         Optional<String> text = switch (String.join("/", path.subList(1, path.size()))) {
-            case "" ->
-                Optional.of(agentMetrics.text(
-                        operationMetrics, componentMetrics, health.tasks().all()));
+            case "" -> Optional.of(agentMetrics.text(operationMetrics, componentMetrics, health.tasks()));
             case "probes" -> Optional.of(agentMetrics.probes());
             case "resource" -> Optional.of(metrics.text());
             case "cadvisor" -> Optional.of(containerMetrics.text());

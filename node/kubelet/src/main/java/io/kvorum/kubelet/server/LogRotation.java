@@ -4,6 +4,7 @@ import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.Container;
 import io.kvorum.cri.runtime.ContainerState;
+import io.kvorum.cri.runtime.ContainerStatus;
 import io.kvorum.kubelet.pod.runtime.LogFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +12,9 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +28,8 @@ public final class LogRotation {
     private final long maxBytes;
     private final int maxFiles;
     private final InstantSource clock;
+    /** The log path of each running container, by ID. It never changes. */
+    private Map<String, String> paths = Map.of();
 
     public LogRotation(CriClient cri, long maxBytes, int maxFiles, InstantSource clock) {
         this.cri = cri;
@@ -35,12 +40,17 @@ public final class LogRotation {
 
     public void rotate() {
         try {
+            Map<String, String> running = new HashMap<>();
             for (Container container : cri.listContainers(Map.of())) {
+                String id = container.getId();
                 if (container.getState() == ContainerState.CONTAINER_RUNNING) {
-                    cri.containerStatus(container.getId())
-                            .ifPresent(status -> rotate(container.getId(), status.getLogPath()));
+                    Optional.ofNullable(paths.get(id))
+                            .or(() -> cri.containerStatus(id).map(ContainerStatus::getLogPath))
+                            .ifPresent(path -> running.put(id, path));
                 }
             }
+            paths = running;
+            running.forEach(this::rotate);
         } catch (CriException down) {
             LOG.atDebug().addKeyValue("why", down.getMessage()).log("failed to rotate container logs");
         }

@@ -31,6 +31,8 @@ import org.slf4j.LoggerFactory;
 public final class LeaseExpiry implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeaseExpiry.class);
     private static final Duration TICK = Duration.ofMillis(250);
+    /** The pause while nothing is due. It is shorter than any TTL, so a new lease need not wake the task. */
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
     /**
      * The minimum grace period that a new leader adds to each lease. It is longer than the election, during which leases could not be
      * renewed.
@@ -41,6 +43,7 @@ public final class LeaseExpiry implements AutoCloseable {
     /** Limits concurrent expiries, so that a burst of them does not starve other writes. */
     private static final int MAX_AT_ONCE = 64;
 
+    private static final Look FIRST = new Look(Long.MIN_VALUE, LeaseId.NONE);
     private static final LeaseId LAST = new LeaseId(Long.MAX_VALUE);
 
     private final LongSupplier nanoTime;
@@ -62,7 +65,7 @@ public final class LeaseExpiry implements AutoCloseable {
                 electionTimeout.compareTo(LEAST_AFTER_ELECTION) > 0 ? electionTimeout : LEAST_AFTER_ELECTION;
         this.parts = parts;
         this.task = BackgroundTask.named("lease-expiry")
-                .every(TICK)
+                .every(this::untilNextLook)
                 .backoff(TICK, TICK)
                 .start(this::tick);
     }
@@ -220,6 +223,14 @@ public final class LeaseExpiry implements AutoCloseable {
         return one == null
                 ? OptionalLong.empty()
                 : OptionalLong.of(Math.floorDiv(one.deadline() - nanoTime.getAsLong(), 1_000_000_000L));
+    }
+
+    private Duration untilNextLook() {
+        Look next = fence == null ? null : looks.ceiling(FIRST);
+        long leftNanos = next == null ? Long.MAX_VALUE : next.at() - nanoTime.getAsLong();
+        return leftNanos > IDLE_INTERVAL.toNanos() * 3 / 2
+                ? IDLE_INTERVAL
+                : Duration.ofNanos(Math.max(leftNanos, TICK.toNanos()));
     }
 
     private void tick() throws InterruptedException {

@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class LearnerPromoter implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LearnerPromoter.class);
-    private static final Duration LEADER_INTERVAL = Duration.ofMillis(100);
-    /** The polling interval of a follower, long enough to have no noticeable cost. */
-    private static final Duration FOLLOWER_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration PROMOTION_INTERVAL = Duration.ofMillis(100);
+    /** The polling interval while this member has nobody to promote, long enough to have no noticeable cost. */
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -39,13 +39,15 @@ public final class LearnerPromoter implements AutoCloseable {
     private final Set<Long> unnamed = new HashSet<>();
 
     private volatile boolean isLeading;
+    /** Used only by the task. */
+    private boolean isPromoting;
 
     public LearnerPromoter(ReplicatedLog log, Supplier<List<MemberRecord>> records) {
         this.log = log;
         this.records = records;
         this.task = BackgroundTask.named("learner-promoter")
-                .after(FOLLOWER_INTERVAL)
-                .every(() -> isLeading ? LEADER_INTERVAL : FOLLOWER_INTERVAL)
+                .after(IDLE_INTERVAL)
+                .every(() -> isPromoting ? PROMOTION_INTERVAL : IDLE_INTERVAL)
                 .start(this::look);
     }
 
@@ -54,6 +56,7 @@ public final class LearnerPromoter implements AutoCloseable {
     }
 
     private void look() {
+        isPromoting = false;
         for (MemberRecord record : records.get()) {
             if (record.name().isEmpty()) {
                 unnamed.add(record.id());
@@ -86,6 +89,7 @@ public final class LearnerPromoter implements AutoCloseable {
         if (!isLeading) {
             return;
         }
+        isPromoting |= known.map(Member::isLearner).orElseGet(() -> learners.contains(id));
         if (known.isEmpty()) {
             if (!learners.contains(id)) {
                 return; // the record is outdated, for example from a restored snapshot
@@ -93,7 +97,7 @@ public final class LearnerPromoter implements AutoCloseable {
             InetSocketAddress address = PeerUrls.address(record.peerUrls());
             log.addLearner(new Member(id, address, true), TIMEOUT);
         } else if (known.get().isLearner()
-                && log.progress(id, LEADER_INTERVAL.multipliedBy(5)).isCaughtUp()) {
+                && log.progress(id, PROMOTION_INTERVAL.multipliedBy(5)).isCaughtUp()) {
             log.promote(id, TIMEOUT);
             logger.atInfo()
                     .addKeyValue("member", nameOf(record))

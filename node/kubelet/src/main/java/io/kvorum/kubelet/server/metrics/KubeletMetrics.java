@@ -6,6 +6,8 @@ import io.kvorum.cri.runtime.ContainerState;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.probe.ProbeResults;
 import io.kvorum.model.task.TaskHealth;
+import io.kvorum.model.task.TaskRegistry;
+import io.kvorum.model.task.TaskUsage;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,12 +42,13 @@ public final class KubeletMetrics {
     }
 
     /** Returns {@code /metrics} in the Prometheus text format. */
-    public String text(OperationMetrics operations, ComponentMetrics component, List<TaskHealth> tasks) {
+    public String text(OperationMetrics operations, ComponentMetrics component, TaskRegistry tasks) {
         MetricsText text = new MetricsText().add("kubelet_node_name", labels("node", node.name()), 1);
         containers(text);
         volumes.addTo(text);
         otherNodes(text);
-        backgroundTasks(text, tasks);
+        backgroundTasks(text, tasks.all());
+        taskUsage(text, tasks);
         operations.addTo(text);
         component.addTo(text);
         return text.toString();
@@ -67,6 +70,16 @@ public final class KubeletMetrics {
             counts.merge(labels, 1, Integer::sum);
         }
         counts.forEach((labels, count) -> text.add("kvorum_background_tasks", labels, count));
+    }
+
+    private static void taskUsage(MetricsText text, TaskRegistry tasks) {
+        SortedMap<String, TaskUsage> all = tasks.usage();
+        all.forEach((name, usage) ->
+                text.add("kvorum_background_task_wakeups_total", labels("task", name), usage.wakeUps()));
+        all.forEach((name, usage) -> text.add(
+                "kvorum_background_task_busy_seconds_total",
+                labels("task", name),
+                usage.busyTime().toNanos() / 1e9));
     }
 
     private void containers(MetricsText text) {

@@ -60,6 +60,12 @@ final class MetricCatalog {
                 gauge(
                         "kvorum_background_tasks",
                         "Background tasks of the process, by name and state: healthy, retrying, failed or hung."),
+                counter(
+                        "kvorum_background_task_wakeups_total",
+                        "Times that the background tasks of a name started a run or continued after waiting for work."),
+                counter(
+                        "kvorum_background_task_busy_seconds_total",
+                        "Elapsed time of the runs of the background tasks of a name, without their waits for work."),
                 gauge("kvorum_node_answers", "1 if another node with Service endpoints responds to this node."),
                 counter("prober_probe_total", "Probes run, by container, type and result."));
     }
