@@ -14,6 +14,8 @@ public record CopyPlan(VolumeRecord record, VolumeSpec spec, Copy self, Set<Fact
         HAS_STORAGE,
         /** The copy has been the target of a resynchronization, of whose end the owner may not know. */
         RESYNCHRONIZED,
+        /** The peer still reports that it is catching up. If it noted a resynchronization later, it would stop being current. */
+        PEER_UNCONFIRMED,
         MOUNTED,
         /** A container still has the file system. */
         IN_USE,
@@ -147,7 +149,9 @@ public record CopyPlan(VolumeRecord record, VolumeSpec spec, Copy self, Set<Fact
             if (isReplacing || record.isOwnerAlone() || (!device.isConnected() && has(Fact.CONNECT_TIMED_OUT))) {
                 return new CopyStep(Transition.EXCLUDE, Action.RESUME);
             }
-            return isPeerIn(State.JOINING) && device.isSynchronized() ? CopyStep.of(Transition.INCLUDE) : CopyStep.WAIT;
+            return isPeerIn(State.JOINING) && device.isSynchronized() && !has(Fact.PEER_UNCONFIRMED)
+                    ? CopyStep.of(Transition.INCLUDE)
+                    : CopyStep.WAIT;
         }
         if (!record.isOwnerAlone()) {
             return CopyStep.of(Transition.DISMISS);

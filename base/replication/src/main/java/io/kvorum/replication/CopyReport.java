@@ -21,6 +21,8 @@ public record CopyReport(Activity activity, int percent, String problem, Results
         INCOMPLETE,
         /** The kernel has a request that it will never complete. */
         HUNG,
+        /** Not current, and waiting to be synchronized with the owner. */
+        CONNECTING,
         RESYNCHRONIZING,
         STANDBY,
         MOUNTED,
@@ -48,6 +50,12 @@ public record CopyReport(Activity activity, int percent, String problem, Results
 
     public boolean isMounted() {
         return activity == Activity.MOUNTED || activity == Activity.VERIFYING;
+    }
+
+    public boolean isCatchingUp() {
+        return activity == Activity.CONNECTING
+                || activity == Activity.RESYNCHRONIZING
+                || activity == Activity.INCOMPLETE;
     }
 
     /** Shortens the middle, because a message starts with the operation and ends with the cause. */

@@ -137,6 +137,9 @@ final class LocalCopy {
         boolean isSettled = step.equals(CopyStep.WAIT)
                 && hung.state() == HungRequest.State.NONE
                 && !awaitsOwner
+                && !(plan.facts().contains(Fact.PEER_UNCONFIRMED)
+                        && status != null
+                        && status.state().isSynchronized())
                 && !operations.hasFailures()
                 && (isPublished || !plan.facts().contains(Fact.MOUNTED));
         var report = new CopyReport(
@@ -169,6 +172,12 @@ final class LocalCopy {
             boolean holds = switch (fact) {
                 case HAS_STORAGE -> device.hasStorage();
                 case RESYNCHRONIZED -> !device.isNoted(resynchronizations);
+                case PEER_UNCONFIRMED ->
+                    volume.record()
+                            .peer()
+                            .filter(peer -> peer.state() == Copy.State.JOINING)
+                            .filter(peer -> volume.report(peer.id()).isCatchingUp())
+                            .isPresent();
                 case MOUNTED -> isPrimary && fileSystem.isMounted();
                 case IN_USE ->
                     isPrimary && isMoving && !fileSystem.users().processes().isEmpty();
@@ -329,8 +338,15 @@ final class LocalCopy {
         return switch (state.disk()) {
             case INCONSISTENT -> state.link() == Link.RESYNCHRONIZING ? Activity.RESYNCHRONIZING : Activity.INCOMPLETE;
             case FAILED, UNKNOWN -> Activity.STOPPED;
-            case OUTDATED, CONSISTENT, UP_TO_DATE -> Activity.STANDBY;
+            case OUTDATED, CONSISTENT, UP_TO_DATE ->
+                isConnecting(seen.plan(), state) ? Activity.CONNECTING : Activity.STANDBY;
         };
+    }
+
+    private static boolean isConnecting(CopyPlan plan, DeviceState state) {
+        return !plan.isOwner()
+                && !plan.self().isCurrent()
+                && (!state.isSynchronized() || plan.facts().contains(Fact.RESYNCHRONIZED));
     }
 
     /** Removes the device unless a container still writes to it, and returns true if it is gone. */

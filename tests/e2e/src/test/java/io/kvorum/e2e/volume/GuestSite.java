@@ -82,7 +82,13 @@ final class GuestSite extends ScriptedCluster {
     void awaitNodes() {
         for (String host : commands.keySet()) {
             if (lab.isOn(host)) {
-                await(host, "grep -q 'the kubelet is running pods' /var/log/kvorum");
+                Await.until(
+                        "the start of the kubelet on " + host,
+                        LIMIT,
+                        () -> attempt(host, "grep -q 'the kubelet is running pods' /var/log/kvorum")
+                                        .exitCode()
+                                == 0,
+                        () -> guestEvidence(host));
             }
         }
     }
