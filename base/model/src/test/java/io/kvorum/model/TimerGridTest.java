@@ -16,7 +16,7 @@ class TimerGridTest {
 
             Duration aligned = TimerGrid.align(pause, elapsedNanos);
 
-            assertThat(aligned.plusNanos(elapsedNanos).getNano()).isZero();
+            assertThat((elapsedNanos + aligned.toNanos()) % 1_000_000_000).isZero();
             assertThat(aligned).isCloseTo(pause, Duration.ofMillis(500));
         }
     }
