@@ -42,6 +42,7 @@ final class BaselineCpuTest {
     @ParameterizedTest
     @CsvSource({
         "kvorum, server, io.kvorum.cli.Main --version",
+        "agent, agent, io.kvorum.cli.Main --version",
         "commands, command, io.kvorum.cli.Main --version",
         "etcdctl, command, io.kvorum.etcdctl.Etcdctl version",
         "crictl, command, io.kvorum.crictl.Crictl --version"
