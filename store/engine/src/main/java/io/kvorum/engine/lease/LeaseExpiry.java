@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class LeaseExpiry implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeaseExpiry.class);
     private static final Duration TICK = Duration.ofMillis(250);
-    /** The pause while nothing is due. It is shorter than any TTL, so a new lease need not wake the task. */
+    /** The pause while nothing is due. No TTL is shorter, so a new lease need not wake the task. */
     private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
     /**
      * The minimum grace period that a new leader adds to each lease. It is longer than the election, during which leases could not be
