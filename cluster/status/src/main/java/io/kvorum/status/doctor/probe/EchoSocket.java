@@ -40,11 +40,14 @@ final class EchoSocket implements AutoCloseable {
 
     private final int descriptor;
     private final Protocol protocol;
-    private final short identifier = (short) ProcessHandle.current().pid();
+
+    /** Differs between open sockets, because a socket receives the replies of all hosts until it is connected. */
+    private final short identifier;
 
     private EchoSocket(int descriptor, Protocol protocol) {
         this.protocol = protocol;
         this.descriptor = descriptor;
+        this.identifier = (short) ((ProcessHandle.current().pid() << 8) + descriptor);
     }
 
     static EchoSocket connect(InetAddress peer) throws IOException {
@@ -82,8 +85,12 @@ final class EchoSocket implements AutoCloseable {
     /** Returns true if an IP packet of this size is answered in time. The size is also the sequence number. */
     boolean isAnswered(int packetBytes, Duration limit) {
         byte[] request = request(packetBytes);
+        Libc.WRITE.call(descriptor, request, request.length);
+        return awaitReply(packetBytes, limit);
+    }
+
+    boolean awaitReply(int packetBytes, Duration limit) {
         try (Arena arena = Arena.ofConfined()) {
-            Libc.WRITE.call(descriptor, request, request.length);
             MemorySegment reply = arena.allocate(128);
             long end = System.nanoTime() + limit.toNanos();
             while (!Thread.currentThread().isInterrupted()) {

@@ -1,7 +1,11 @@
 package io.kvorum.status.doctor.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,5 +24,16 @@ class PathMtuTest {
         Set<Integer> tried = new HashSet<>();
         assertThat(PathMtu.largest(1500, bytes -> bytes < 1500 || !tried.add(bytes)))
                 .isEqualTo(1500);
+    }
+
+    @Test
+    void aSocketIgnoresTheRepliesToAnother() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "an ICMP socket needs root");
+        InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
+        try (EchoSocket sender = EchoSocket.connect(loopback);
+                EchoSocket other = EchoSocket.connect(loopback)) {
+            assertThat(sender.isAnswered(68, Duration.ofSeconds(30))).isTrue();
+            assertThat(other.awaitReply(68, Duration.ofMillis(200))).isFalse();
+        }
     }
 }
