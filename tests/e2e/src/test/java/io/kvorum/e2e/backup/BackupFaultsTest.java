@@ -59,6 +59,16 @@ class BackupFaultsTest {
     @Test
     @Order(1)
     void anOnDemandSnapshotIsCopiedToTheOtherServers() {
+        // Only the newest snapshot is copied, so the first snapshots of the other servers must be older.
+        for (String host : List.of("h1", "h2")) {
+            Await.until(
+                    "the first snapshot of " + host,
+                    Duration.ofMinutes(5),
+                    () -> site.attempt(host, "ls " + BackupSite.DATA + "/server/db/snapshots")
+                            .out()
+                            .contains("initial-"));
+        }
+        site.run("kubectl create configmap newer");
         site.on("h3", "k3s etcd-snapshot save --name manual");
 
         site.awaitOutput(
