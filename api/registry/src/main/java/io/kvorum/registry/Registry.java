@@ -215,7 +215,7 @@ public final class Registry implements AutoCloseable {
     /** Returns the served object as a protobuf message without an envelope. Readers of a cached revision share one. */
     public Bytes protobuf(ObjectFormat format, StoredObject object) {
         Supplier<Bytes> encoder = () -> ProtobufCodec.builtIn()
-                .message(format.tree(object), format.type().schema());
+                .message(format.json(object), format.type().schema());
         return format.isServedAsStored(object) ? cache.protobuf(object, encoder) : encoder.get();
     }
 

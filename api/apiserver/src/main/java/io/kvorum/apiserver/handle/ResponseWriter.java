@@ -19,7 +19,6 @@ import io.kvorum.registry.Registry;
 import io.kvorum.registry.cache.StoredObject;
 import io.kvorum.registry.request.ObjectList;
 import io.kvorum.registry.storage.ObjectFormat;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,10 +47,7 @@ final class ResponseWriter {
         NegotiatedFormat accepted = call.accepted();
         ObjectFormat format = registry.format(call.type());
         if (goesAsStored(call, accepted)) {
-            ByteArrayOutputStream bytes =
-                    new ByteArrayOutputStream(object.value().length() + 64);
-            format.write(object, bytes);
-            send(call, code, accepted, bytes.toByteArray());
+            send(call, code, accepted, format.json(object));
         } else if (isWholeProtobuf(accepted)) {
             send(call, code, accepted, format.inEnvelope(registry.protobuf(format, object)));
         } else {

@@ -5,11 +5,11 @@ import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Revision;
 import io.kvorum.registry.Registry;
+import io.kvorum.registry.cache.StoredObject;
 import io.kvorum.registry.cache.WatchEvent;
 import io.kvorum.registry.storage.ObjectFormat;
 import java.io.IOException;
 import java.io.OutputStream;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Writes events as length-prefixed protobuf frames. Not thread-safe. */
 final class ProtobufEvents implements EventWriter {
@@ -19,12 +19,17 @@ final class ProtobufEvents implements EventWriter {
     private final ObjectFormat format;
     private final EventEncoding encoding;
     private final ProtobufCodec codec;
+    private final Object frameKey;
 
     ProtobufEvents(Registry registry, ObjectFormat format, EventEncoding encoding, ProtobufCodec codec) {
         this.registry = registry;
         this.format = format;
         this.encoding = encoding;
         this.codec = codec;
+        this.frameKey = switch (encoding) {
+            case EventEncoding.Plain _ -> PLAIN + " " + format.type().id();
+            case EventEncoding.Transformed transformed -> new FrameKey(PLAIN, transformed.key());
+        };
     }
 
     private record FrameKey(String encoding, Object form) {}
@@ -41,25 +46,25 @@ final class ProtobufEvents implements EventWriter {
 
     @Override
     public void event(WatchEvent event, OutputStream out) throws IOException {
-        Object key = switch (encoding) {
-            case EventEncoding.Plain _ -> new FrameKey(PLAIN, format.type().id());
-            case EventEncoding.Transformed transformed -> new FrameKey(PLAIN, transformed.key());
-        };
-        event.frame(key, () -> frame(event)).writeTo(out);
+        event.frame(frameKey, () -> frame(event)).writeTo(out);
     }
 
     private Bytes frame(WatchEvent event) {
-        if (!event.isShared() && encoding instanceof EventEncoding.Plain) {
-            // Initial events share their messages with lists.
-            return Bytes.wrap(ProtobufCodec.frame(
-                    event.type().name(), format.inEnvelope(registry.protobuf(format, event.object()))));
-        }
-        ObjectNode object = encoding.isOfMetadata() ? format.metadata(event.object()) : format.tree(event.object());
-        ObjectNode shown = switch (encoding) {
-            case EventEncoding.Plain _ -> object;
-            case EventEncoding.Transformed transformed -> transformed.form().of(object, false);
+        StoredObject object = event.object();
+        byte[] enveloped = switch (encoding) {
+            // Initial events share their messages with lists. A change keeps its whole frame instead.
+            case EventEncoding.Plain _ ->
+                format.inEnvelope(
+                        event.isShared()
+                                ? codec.message(
+                                        format.json(object), format.type().schema())
+                                : registry.protobuf(format, object));
+            case EventEncoding.Transformed transformed ->
+                codec.encode(transformed
+                        .form()
+                        .of(encoding.isOfMetadata() ? format.metadata(object) : format.tree(object), false));
         };
-        return Bytes.wrap(codec.frame(event.type().name(), shown));
+        return Bytes.wrap(ProtobufCodec.frame(event.type().name(), enveloped));
     }
 
     @Override

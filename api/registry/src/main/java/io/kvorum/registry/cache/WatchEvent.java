@@ -13,7 +13,18 @@ public final class WatchEvent {
         DELETED
     }
 
-    private record FrameKey(Object encoding, Type type) {}
+    /** Each watcher looks it up for each event, and a record's generated methods are slow until C2 has compiled their callers. */
+    private record FrameKey(Object encoding, Type type) {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof FrameKey that && type == that.type && encoding.equals(that.encoding);
+        }
+
+        @Override
+        public int hashCode() {
+            return encoding.hashCode() ^ type.hashCode();
+        }
+    }
 
     private final Type type;
     private final int length;

@@ -210,6 +210,19 @@ public final class ObjectFormat {
         }
     }
 
+    /** Returns what {@link #write} writes. */
+    public byte[] json(StoredObject object) {
+        if (!isServedAsStored(object) || object.revision().value() == 0) {
+            return JSON.writeValueAsBytes(tree(object));
+        }
+        byte[] version = resourceVersion(object.revision());
+        byte[] json = new byte[version.length + object.value().length()];
+        object.value().copyTo(json, version.length);
+        head.copyTo(json, 0);
+        System.arraycopy(version, 0, json, head.length(), version.length);
+        return json;
+    }
+
     /** Writes like {@link #write}, but without kind and apiVersion, which the items of most lists omit. */
     public void writeItem(StoredObject object, OutputStream out) throws IOException {
         if (kind.isNamedInLists()) {

@@ -2,6 +2,7 @@ package io.kvorum.apimachinery.codec;
 
 import io.kvorum.apimachinery.status.ApiException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -15,6 +16,25 @@ public final class Negotiation {
 
     private static final String META_GROUP = "meta.k8s.io";
 
+    private static final NegotiatedFormat JSON = new NegotiatedFormat(Encoding.JSON, Representation.OBJECT, "", false);
+    private static final NegotiatedFormat PROTOBUF =
+            new NegotiatedFormat(Encoding.PROTOBUF, Representation.OBJECT, "", false);
+
+    /** The Accept headers of most requests, which need no parsing. */
+    private static final Map<String, NegotiatedFormat> COMMON = Map.of(
+            "application/json",
+            JSON,
+            "application/json, */*",
+            JSON,
+            "application/vnd.kubernetes.protobuf",
+            PROTOBUF,
+            "application/vnd.kubernetes.protobuf, */*",
+            PROTOBUF,
+            "application/vnd.kubernetes.protobuf,application/json",
+            PROTOBUF,
+            "application/vnd.kubernetes.protobuf, application/json",
+            PROTOBUF);
+
     private Negotiation() {}
 
     /**
@@ -26,8 +46,9 @@ public final class Negotiation {
      * @throws ApiException 406 if no acceptable type is supported
      */
     public static NegotiatedFormat answer(String accept, boolean mayTransform, boolean mayBeProtobuf) {
-        if (accept.isBlank()) {
-            return new NegotiatedFormat(Encoding.JSON, Representation.OBJECT, "", false);
+        NegotiatedFormat common = accept.isBlank() ? JSON : COMMON.get(accept);
+        if (common != null && (mayBeProtobuf || common.encoding() == Encoding.JSON)) {
+            return common;
         }
         for (MediaType wanted : MediaType.parseAccept(accept)) {
             Optional<NegotiatedFormat> accepted = offer(wanted, mayTransform, mayBeProtobuf ? ALL : TEXTS);

@@ -1,172 +1,184 @@
 package io.kvorum.apimachinery.protobuf;
 
+import io.kvorum.model.Bytes;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.Map;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
-/** Encodes trees as protobuf messages, omitting unknown fields. One instance per output; not thread-safe. */
+/** Encodes JSON text as a protobuf message without building a tree, and omits unknown fields. One instance per object; not thread-safe. */
 final class MessageEncoder {
     private final MessageTables tables;
+    private final JsonCursor in;
     private final WireWriter out;
+    private int remainingDepth;
 
-    MessageEncoder(MessageTables tables, WireWriter out) {
+    MessageEncoder(MessageTables tables, byte[] json, WireWriter out, int maxDepth) {
         this.tables = tables;
+        this.in = new JsonCursor(json);
         this.out = out;
+        this.remainingDepth = maxDepth;
     }
 
-    void fields(Message message, ObjectNode object) {
+    /** Writes the fields of the object at the cursor. */
+    void fields(Message message) {
+        if (--remainingDepth < 0) {
+            throw new SchemaMismatch("too many levels of nesting");
+        }
+        int start = in.position();
         for (MessageField field : message.inlined()) {
             int size = out.size();
-            fields(tables.message(field.target()), object);
+            fields(tables.message(field.target()));
             if (out.size() > size) {
                 out.closeField(field.number(), size);
             }
+            in.moveTo(start);
         }
-        for (Map.Entry<String, JsonNode> entry : object.properties()) {
-            MessageField field = message.field(entry.getKey());
-            if (field != null && !entry.getValue().isNull()) {
-                field(field, entry.getValue());
+        while (in.next()) {
+            MessageField field = message.field(in.name().utf8());
+            if (field == null || in.isNull()) {
+                in.skip();
+            } else {
+                field(field);
             }
         }
+        remainingDepth++;
     }
 
-    private void field(MessageField field, JsonNode value) {
+    private void field(MessageField field) {
         switch (field.shape()) {
-            case SINGLE -> tagged(field, value);
-            case LIST -> {
-                ArrayNode items = expect(ArrayNode.class, field, value);
-                for (int i = items.size() - 1; i >= 0; i--) {
-                    tagged(field, items.get(i));
-                }
-            }
+            case SINGLE -> tagged(field.number(), field.kind(), field);
+            case LIST -> repeated(field.number(), field.kind(), field);
             case MAP -> {
-                for (Map.Entry<String, JsonNode> entry :
-                        expect(ObjectNode.class, field, value).properties()) {
-                    entry(field, entry);
+                expect('{', field);
+                while (in.next()) {
+                    entry(field);
                 }
             }
             case INLINE -> throw new IllegalStateException("an inlined field has no name of its own");
         }
     }
 
-    private void entry(MessageField field, Map.Entry<String, JsonNode> entry) {
-        int size = out.size();
-        if (!entry.getValue().isNull()) {
-            value(field, entry.getValue());
-            out.tag(2, field.kind().wireType());
+    /** Starts with the last element, because the writer writes backwards. */
+    private void repeated(int number, FieldKind kind, MessageField field) {
+        expect('[', field);
+        int[] elements = in.elements();
+        int end = in.position();
+        for (int i = elements.length - 1; i >= 0; i--) {
+            in.moveTo(elements[i]);
+            tagged(number, kind, field);
         }
-        out.string(1, entry.getKey());
+        in.moveTo(end);
+    }
+
+    private void entry(MessageField field) {
+        int size = out.size();
+        Bytes key = in.name();
+        if (in.isNull()) {
+            in.skip();
+        } else {
+            tagged(2, field.kind(), field);
+        }
+        out.bytes(1, key);
         out.closeField(field.number(), size);
     }
 
-    private void tagged(MessageField field, JsonNode value) {
-        value(field, value);
-        out.varint(field.tag());
-    }
-
-    /** Writes a value, with a length prefix if its kind requires one. */
-    private void value(MessageField field, JsonNode value) {
-        switch (field.kind()) {
-            case STRING -> out.string(text(field, value));
-            case BOOLEAN -> out.varint(flag(field, value) ? 1 : 0);
-            case WHOLE_NUMBER -> out.varint(number(field, value));
-            case DOUBLE -> out.fixedDouble(value.asDouble());
-            case BYTES -> out.bytes(base64(field, text(field, value)));
-            case MESSAGE, TIME, MICRO_TIME, QUANTITY, INT_OR_STRING, RAW_JSON, TEXTS -> withLength(field, value);
-            case SCHEMA_OR_SCHEMAS, SCHEMA_OR_FLAG, SCHEMA_OR_TEXTS -> {
-                int size = out.size();
-                schemaOr(field, value);
-                out.lengthSince(size);
-            }
-        }
-    }
-
-    private void withLength(MessageField field, JsonNode value) {
+    /** @param field the field that the value belongs to; within a map or a wrapper message, the number and the kind are not its own */
+    private void tagged(int number, FieldKind kind, MessageField field) {
         int size = out.size();
-        switch (field.kind()) {
-            case MESSAGE -> fields(tables.message(field.target()), expect(ObjectNode.class, field, value));
-            case TIME, MICRO_TIME -> time(field, text(field, value));
-            case QUANTITY -> out.string(1, value.asString());
-            case INT_OR_STRING -> numberOrText(field, value);
-            case RAW_JSON -> out.bytes(1, JsonMapper.shared().writeValueAsBytes(value));
-            case TEXTS -> {
-                ArrayNode texts = expect(ArrayNode.class, field, value);
-                for (int i = texts.size() - 1; i >= 0; i--) {
-                    out.string(1, text(field, texts.get(i)));
-                }
+        switch (kind) {
+            case STRING -> out.raw(text(field));
+            case BOOLEAN -> out.varint(flag(field));
+            case WHOLE_NUMBER -> out.varint(number(field));
+            case DOUBLE -> out.fixedDouble(fraction(field));
+            case BYTES -> out.raw(base64(field));
+            case MESSAGE -> {
+                expect('{', field);
+                fields(tables.message(field.target()));
             }
-            case STRING, BOOLEAN, WHOLE_NUMBER, DOUBLE, BYTES, SCHEMA_OR_SCHEMAS, SCHEMA_OR_FLAG, SCHEMA_OR_TEXTS ->
-                throw new IllegalStateException("this field kind is not encoded as a nested message");
+            case TIME, MICRO_TIME -> time(field);
+            case QUANTITY -> out.bytes(1, scalar());
+            case INT_OR_STRING -> numberOrText(field);
+            case RAW_JSON -> out.bytes(1, in.raw());
+            case TEXTS -> repeated(1, FieldKind.STRING, field);
+            case SCHEMA_OR_SCHEMAS -> schemaOrList(FieldKind.MESSAGE, field);
+            case SCHEMA_OR_TEXTS -> schemaOrList(FieldKind.STRING, field);
+            case SCHEMA_OR_FLAG -> schemaOrFlag(field);
         }
-        out.lengthSince(size);
+        WireType type = kind.wireType();
+        if (type == WireType.LENGTH) {
+            out.lengthSince(size);
+        }
+        out.tag(number, type);
     }
 
     /** Writes a time. An empty string becomes an empty message, which is Go's zero time. */
-    private void time(MessageField field, String text) {
+    private void time(MessageField field) {
+        Bytes text = text(field);
         if (!text.isEmpty()) {
-            Instant time = Timestamps.parse(text);
+            Instant time = Timestamps.parse(text.utf8());
             out.number(2, field.kind() == FieldKind.TIME ? 0 : time.getNano() / 1000 * 1000);
             out.number(1, time.getEpochSecond());
         }
     }
 
-    private void numberOrText(MessageField field, JsonNode value) {
-        out.string(3, value.isString() ? value.stringValue() : "");
-        out.number(2, value.isString() ? 0 : number(field, value));
-        out.number(1, value.isString() ? 1 : 0);
+    private void numberOrText(MessageField field) {
+        boolean isText = in.peek() == '"';
+        out.bytes(3, isText ? in.string() : Bytes.EMPTY);
+        out.number(2, isText ? 0 : number(field));
+        out.number(1, isText ? 1 : 0);
     }
 
-    private void schemaOr(MessageField field, JsonNode value) {
-        int schemaNumber = field.kind() == FieldKind.SCHEMA_OR_FLAG ? 2 : 1;
-        if (value instanceof ObjectNode schema) {
-            int size = out.size();
-            fields(tables.message(field.target()), schema);
-            out.closeField(schemaNumber, size);
-            if (field.kind() == FieldKind.SCHEMA_OR_FLAG) {
-                out.number(1, 1);
-            }
-        } else if (field.kind() == FieldKind.SCHEMA_OR_FLAG) {
-            out.number(1, flag(field, value) ? 1 : 0);
+    private void schemaOrList(FieldKind elements, MessageField field) {
+        if (in.peek() == '{') {
+            tagged(1, FieldKind.MESSAGE, field);
         } else {
-            ArrayNode items = expect(ArrayNode.class, field, value);
-            for (int i = items.size() - 1; i >= 0; i--) {
-                int size = out.size();
-                if (field.kind() == FieldKind.SCHEMA_OR_TEXTS) {
-                    out.string(2, text(field, items.get(i)));
-                } else {
-                    fields(tables.message(field.target()), expect(ObjectNode.class, field, items.get(i)));
-                    out.closeField(2, size);
-                }
-            }
+            repeated(2, elements, field);
         }
     }
 
-    private static String text(MessageField field, JsonNode value) {
-        if (!value.isString()) {
-            throw unfit(field, value);
+    private void schemaOrFlag(MessageField field) {
+        if (in.peek() == '{') {
+            tagged(2, FieldKind.MESSAGE, field);
+            out.number(1, 1);
+        } else {
+            out.number(1, flag(field));
         }
-        return value.stringValue();
     }
 
-    private static boolean flag(MessageField field, JsonNode value) {
-        if (!value.isBoolean()) {
-            throw unfit(field, value);
-        }
-        return value.booleanValue();
+    private Bytes text(MessageField field) {
+        expect('"', field);
+        return in.string();
     }
 
-    private static long number(MessageField field, JsonNode value) {
-        if (!value.isIntegralNumber() || !value.canConvertToLong()) {
-            throw unfit(field, value);
-        }
-        return value.longValue();
+    private Bytes scalar() {
+        return in.peek() == '"' ? in.string() : in.raw();
     }
 
-    private static byte[] base64(MessageField field, String text) {
+    private int flag(MessageField field) {
+        return switch (in.raw().utf8()) {
+            case "true" -> 1;
+            case "false" -> 0;
+            default -> throw wrongType(field);
+        };
+    }
+
+    private long number(MessageField field) {
+        try {
+            return Long.parseLong(in.raw().utf8());
+        } catch (NumberFormatException e) {
+            throw wrongType(field);
+        }
+    }
+
+    private double fraction(MessageField field) {
+        try {
+            return Double.parseDouble(scalar().utf8());
+        } catch (NumberFormatException e) {
+            throw wrongType(field);
+        }
+    }
+
+    private byte[] base64(MessageField field) {
+        byte[] text = text(field).toByteArray();
         try {
             return Base64.getMimeDecoder().decode(text);
         } catch (IllegalArgumentException e) {
@@ -174,15 +186,13 @@ final class MessageEncoder {
         }
     }
 
-    private static <T extends JsonNode> T expect(Class<T> form, MessageField field, JsonNode value) {
-        if (!form.isInstance(value)) {
-            throw unfit(field, value);
+    private void expect(char first, MessageField field) {
+        if (in.peek() != first) {
+            throw wrongType(field);
         }
-        return form.cast(value);
     }
 
-    private static SchemaMismatch unfit(MessageField field, JsonNode value) {
-        return new SchemaMismatch(
-                "the field %s holds a value of type %s".formatted(field.jsonName(), value.getNodeType()));
+    private static SchemaMismatch wrongType(MessageField field) {
+        return new SchemaMismatch("the field %s holds a value of another type".formatted(field.jsonName()));
     }
 }

@@ -5,6 +5,7 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.WireReader;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -109,12 +110,7 @@ public final class ProtobufCodec {
 
     /** Encodes the object in an envelope with its kind and apiVersion. */
     public byte[] encode(ObjectNode object, String schema) {
-        WireWriter out = new WireWriter();
-        Envelope.writeTail(out);
-        int size = out.size();
-        new MessageEncoder(tables, out).fields(tables.message(schema), object);
-        Envelope.writeHead(out, Tree.text(object, "apiVersion"), Tree.text(object, "kind"), out.size() - size);
-        return out.toByteArray();
+        return wrap(Tree.text(object, "apiVersion"), Tree.text(object, "kind"), message(object, schema));
     }
 
     /** Encodes like {@link #encode(ObjectNode, String)}, but finds the schema by the object's kind, such as Status. */
@@ -130,8 +126,13 @@ public final class ProtobufCodec {
 
     /** Encodes an object without the envelope, for a list item or for {@link #wrap}. */
     public Bytes message(ObjectNode object, String schema) {
-        WireWriter out = new WireWriter();
-        new MessageEncoder(tables, out).fields(tables.message(schema), object);
+        return message(JsonMapper.shared().writeValueAsBytes(object), schema);
+    }
+
+    /** Like {@link #message(ObjectNode, String)}, for the JSON text of an object. */
+    public Bytes message(byte[] json, String schema) {
+        WireWriter out = new WireWriter(json.length);
+        new MessageEncoder(tables, json, out, MAX_DEPTH).fields(tables.message(schema));
         return Bytes.wrap(out.toByteArray());
     }
 

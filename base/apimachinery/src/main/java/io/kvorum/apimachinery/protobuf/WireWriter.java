@@ -113,6 +113,12 @@ final class WireWriter {
         tag(field, WireType.LENGTH);
     }
 
+    void bytes(int field, Bytes value) {
+        raw(value);
+        varint(value.length());
+        tag(field, WireType.LENGTH);
+    }
+
     /** Writes the number of bytes written since the buffer had the given size. */
     void lengthSince(int size) {
         varint(size() - size);

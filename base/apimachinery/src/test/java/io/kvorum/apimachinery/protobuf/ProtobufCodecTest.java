@@ -302,4 +302,29 @@ class ProtobufCodecTest {
                 .put(body)
                 .array();
     }
+
+    @Test
+    void jsonTextWithEscapesAndWhiteSpaceIsEncoded() throws Exception {
+        String text = """
+        { "unknown" : [ { "a" : "]}" } ] , "metadata" : { "name" : null , "labels" : { } ,
+          "annotations" : { "a\\"b" : "line\\n\\\\ \\u00e9 é \\ud83d\\ude00 😀" } , "finalizers" : [ "x" , "" , "z" ] , "generation" : 3 } }""";
+
+        var metadata = V1.Pod.parseFrom(CODEC.message(text.getBytes(StandardCharsets.UTF_8), POD)
+                        .toByteArray())
+                .getMetadata();
+
+        assertThat(metadata.hasName()).isFalse();
+        assertThat(metadata.getAnnotationsMap()).containsEntry("a\"b", "line\n\\ é é 😀 😀");
+        assertThat(metadata.getFinalizersList()).containsExactly("x", "", "z");
+        assertThat(metadata.getGeneration()).isEqualTo(3);
+    }
+
+    @Test
+    void truncatedJsonTextIsRejected() {
+        byte[] whole = WEB.toString().getBytes(StandardCharsets.UTF_8);
+        for (int length = 0; length < whole.length; length++) {
+            byte[] part = Arrays.copyOf(whole, length);
+            assertThatThrownBy(() -> CODEC.message(part, POD)).isInstanceOf(SchemaMismatch.class);
+        }
+    }
 }
