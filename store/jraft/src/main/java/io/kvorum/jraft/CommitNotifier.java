@@ -9,6 +9,8 @@ import io.kvorum.jraft.storage.LogFiles;
 import io.kvorum.jraft.time.Debouncer;
 import io.kvorum.jraft.wire.PeerClient;
 import io.kvorum.jraft.wire.PeerName;
+import io.kvorum.jraft.wire.RequestFailed;
+import io.kvorum.jraft.wire.ResponseCallback;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.Member;
 import java.time.Duration;
@@ -129,16 +131,25 @@ final class CommitNotifier {
             boolean isNews = told.getOrDefault(peer, 0L) < committed;
             if (!peer.equals(self) && isNews && via.isQuiet(peer) && !isBehind(peer)) {
                 told.put(peer, committed);
-                var _ = via.ask(peer, heartbeat(peer, now.term(), committed, term), NO_ANSWER_NEEDED)
-                        .thenAccept(answer -> answered(peer, answer));
+                via.ask(peer, heartbeat(peer, now.term(), committed, term), NO_ANSWER_NEEDED, onResponseOf(peer));
             }
         }
     }
 
-    private void answered(PeerId peer, Message answer) {
-        if (answer instanceof AppendEntriesResponse response && !response.getSuccess()) {
-            behind.put(peer, System.nanoTime());
-        }
+    private ResponseCallback onResponseOf(PeerId peer) {
+        return new ResponseCallback() {
+            @Override
+            public void arrived(Message answer) {
+                if (answer instanceof AppendEntriesResponse response && !response.getSuccess()) {
+                    behind.put(peer, System.nanoTime());
+                }
+            }
+
+            @Override
+            public void failed(RequestFailed failure) {
+                // The next heartbeat carries the commit index.
+            }
+        };
     }
 
     private boolean isBehind(PeerId peer) {

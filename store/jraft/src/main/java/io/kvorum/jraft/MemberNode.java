@@ -14,11 +14,16 @@ import io.kvorum.jraft.wire.PeerClient;
 import io.kvorum.model.task.Threads;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** JRaft's node, extended with behavior that it lacks. Thread-safe. */
 final class MemberNode extends NodeImpl {
-    MemberNode(String group, PeerId name) {
+    private final LongSupplier term;
+
+    /** @param term returns the current term, which changes only under the node's write lock */
+    MemberNode(String group, PeerId name, LongSupplier term) {
         super(group, name);
+        this.term = term;
     }
 
     /** Returns the peer client, which JRaft has only after its start. */
@@ -44,8 +49,12 @@ final class MemberNode extends NodeImpl {
     public void handleReadIndexRequest(ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
         readLock.lock();
         try {
-            if (isLeader(false) || request.getServerId().equals(getServerId().toString())) {
-                super.handleReadIndexRequest(request, done);
+            boolean isOwn = request.getServerId().equals(getServerId().toString());
+            if (isOwn) {
+                super.handleReadIndexRequest(FollowerReads.withTerm(request, term.getAsLong()), done);
+            } else if (isLeader(false)) {
+                super.handleReadIndexRequest(
+                        FollowerReads.atLeader(request, getServerId(), term.getAsLong(), listPeers()), done);
             } else {
                 done.run(new Status(RaftError.EPERM, "this member is not the leader"));
             }

@@ -13,6 +13,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.kvorum.jraft.storage.DiskSpaceGuard;
 import io.kvorum.jraft.wire.PeerClient;
 import io.kvorum.jraft.wire.RequestFailed;
+import io.kvorum.jraft.wire.ResponseCallback;
 import io.kvorum.jraft.wire.proto.ForwardRequest;
 import io.kvorum.jraft.wire.proto.ForwardResponse;
 import io.kvorum.raft.Proposal;
@@ -21,7 +22,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -190,9 +190,17 @@ final class Proposals {
                 .setEntry(entry)
                 .setCanWait(ticket.proposal.canWait())
                 .build();
-        var _ = client.ask(peer, request, FORWARD_TIMEOUT)
-                .whenComplete((answer, failure) ->
-                        handed(ticket, failure == null ? rejection(answer) : Optional.of(rejection(failure))));
+        client.ask(peer, request, FORWARD_TIMEOUT, new ResponseCallback() {
+            @Override
+            public void arrived(Message response) {
+                handed(ticket, rejection(response));
+            }
+
+            @Override
+            public void failed(RequestFailed failure) {
+                handed(ticket, Optional.of(rejection(failure)));
+            }
+        });
     }
 
     /**
@@ -237,15 +245,13 @@ final class Proposals {
         };
     }
 
-    private static Rejection rejection(Throwable failure) {
-        Throwable wrapped = failure instanceof CompletionException ? failure.getCause() : null;
-        Throwable cause = wrapped == null ? failure : wrapped;
-        return cause instanceof RequestFailed failed && failed.reach() == RequestFailed.Reach.NOT_SENT
+    private static Rejection rejection(RequestFailed failure) {
+        return failure.reach() == RequestFailed.Reach.NOT_SENT
                 ? new Rejection.NoLeader()
-                : new Rejection.Unknown("the entry was forwarded to the leader, then: " + cause.getMessage());
+                : new Rejection.Unknown("the entry was forwarded to the leader, then: " + failure.getMessage());
     }
 
-    /** Handles an entry that another member forwarded to this leader. */
+    /** Handles an entry that another member forwarded to this leader. Does not block. */
     void takeForwarded(ForwardRequest request, Consumer<ForwardResponse> reply) {
         if (!node.isLeader(false) || space.shortage().isPresent()) {
             reply.accept(response(Optional.of(new Rejection.NoLeader())));

@@ -23,6 +23,7 @@ import io.kvorum.jraft.storage.MemberFiles;
 import io.kvorum.jraft.storage.MemberServices;
 import io.kvorum.jraft.storage.MembershipHistory;
 import io.kvorum.jraft.storage.SnapshotDirectory;
+import io.kvorum.jraft.storage.VoteFile;
 import io.kvorum.jraft.time.Deadline;
 import io.kvorum.jraft.time.GcPauses;
 import io.kvorum.jraft.time.TwoThreadTimers;
@@ -148,7 +149,10 @@ final class RunningMember implements StateMachineDriver.Listener {
                 new OutgoingState(config.directory().resolve("outgoing"), machine, timers),
                 new IncomingState(config.directory().resolve("incoming"), space::awaitSpaceForState, timers));
         retention.postponeWhile(transfers.outgoing()::hasCopy);
-        this.node = new MemberNode(PeerRpcFactory.GROUP, name);
+        this.options = new MemberOptions(config, network);
+        var vote = new VoteFile(options.getRaftMetaUri(), space);
+        options.setServiceFactory(new MemberServices(files, vote, transfers, space));
+        this.node = new MemberNode(PeerRpcFactory.GROUP, name, vote::getTerm);
         this.leadershipTransfer = new LeadershipTransfer(node, timers);
         this.peerDiscovery = new PeerDiscovery(
                 node,
@@ -164,7 +168,6 @@ final class RunningMember implements StateMachineDriver.Listener {
                 node, () -> applier.applied().index(), () -> state.get() instanceof Removed, this::noQuorum);
         this.commits =
                 new CommitNotifier(node, name, files, () -> leadership, this::newestMembers, network.workers(), timers);
-        this.options = new MemberOptions(config, network);
         this.client = options.client();
         this.proposals = new Proposals(
                 config.limits(),
@@ -223,22 +226,19 @@ final class RunningMember implements StateMachineDriver.Listener {
 
     private void run() {
         options.setFsm(applier);
-        options.setServiceFactory(new MemberServices(files, transfers, space));
         RaftRpcServerFactory.addRaftRequestProcessors(server, network.workers(), network.workers());
-        server.registerProcessor(new PeerRequestHandler<>(
+        server.serve(
                 ForwardRequest.class,
-                network.workers(),
-                (request, reply) -> proposals().takeForwarded(request, reply::accept)));
-        server.registerProcessor(new PeerRequestHandler<>(
-                ProgressRequest.class, network.workers(), (_, reply) -> reply.accept(progress())));
-        server.registerProcessor(new PeerRequestHandler<>(
+                Runnable::run,
+                (request, reply) -> proposals().takeForwarded(request, reply::accept));
+        server.serve(ProgressRequest.class, network.workers(), (_, reply) -> reply.accept(progress()));
+        server.serve(
                 MembersRequest.class,
                 network.workers(),
-                (request, reply) -> changes().takeHandedOn(request, reply)));
-        server.registerProcessor(new PeerRequestHandler<>(
-                MachineRequest.class, network.workers(), (request, reply) -> questions.answer(request, reply)));
-        server.registerProcessor(new PeerRequestHandler<>(
-                Greeting.class, network.workers(), (greeting, reply) -> reply.accept(peerDiscovery.answer(greeting))));
+                (request, reply) -> changes().takeHandedOn(request, reply));
+        server.serve(MachineRequest.class, network.workers(), questions::answer);
+        server.serve(
+                Greeting.class, network.workers(), (greeting, reply) -> reply.accept(peerDiscovery.answer(greeting)));
         server.whenAsked(commits::asked);
         server.limitBacklog(() -> applier.applied().index());
         NodeManager.getInstance().addAddress(name.getEndpoint());

@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 
 /** Creates the storage of one member: its log, its snapshots, and its term and vote file. */
-public record MemberServices(LogFiles log, SnapshotDirectory.Transfers transfers, DiskSpaceGuard space)
+public record MemberServices(LogFiles log, VoteFile vote, SnapshotDirectory.Transfers transfers, DiskSpaceGuard space)
         implements JRaftServiceFactory {
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
@@ -24,7 +24,7 @@ public record MemberServices(LogFiles log, SnapshotDirectory.Transfers transfers
 
     @Override
     public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-        return new VoteFile(uri, space);
+        return vote;
     }
 
     /** Required by JRaft, although only its own log storages use it. */

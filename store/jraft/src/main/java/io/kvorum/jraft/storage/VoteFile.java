@@ -19,18 +19,18 @@ import org.slf4j.LoggerFactory;
  * a write fails. This class instead returns false, so that JRaft neither votes nor leads, and retries the write on another thread. JRaft
  * calls this class with its lock held.
  */
-final class VoteFile implements RaftMetaStorage {
+public final class VoteFile implements RaftMetaStorage {
     private static final Logger LOG = LoggerFactory.getLogger(VoteFile.class);
     static final String NAME = "raft_meta";
 
     private final Path directory;
     private final Path file;
     private final DiskSpaceGuard space;
-    private long term;
+    private volatile long term;
     private PeerId votedFor = PeerId.emptyPeer();
     private boolean isSaved = true;
 
-    VoteFile(String directory, DiskSpaceGuard space) {
+    public VoteFile(String directory, DiskSpaceGuard space) {
         this.directory = Path.of(directory);
         this.file = Path.of(directory, NAME);
         this.space = space;
@@ -109,7 +109,7 @@ final class VoteFile implements RaftMetaStorage {
     }
 
     @Override
-    public synchronized long getTerm() {
+    public long getTerm() {
         return term;
     }
 

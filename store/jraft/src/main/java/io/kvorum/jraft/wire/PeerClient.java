@@ -193,6 +193,11 @@ public final class PeerClient implements RpcClient {
         return answered;
     }
 
+    /** Sends a request. The callback may run on a network thread, so it must not block. */
+    public void ask(PeerId peer, Message request, Duration timeout, ResponseCallback callback) {
+        ask(link(peer.getEndpoint()), request, timeout, callback);
+    }
+
     /** Runs the callback even if the member's thread pool rejects it. */
     private void surely(Runnable telling) {
         try {

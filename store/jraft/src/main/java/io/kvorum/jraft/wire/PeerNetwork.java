@@ -36,6 +36,9 @@ public final class PeerNetwork implements AutoCloseable {
     /** Well above the largest message: a batch of entries stops growing at half a MiB, but one entry may be larger. */
     private static final int LARGEST_MESSAGE = 32 << 20;
 
+    /** On a small host, one thread handles the messages of all peers in one wake-up. */
+    private static final int LOOPS = Runtime.getRuntime().availableProcessors() > 2 ? 2 : 1;
+
     private static final int POOL_PAGE_BYTES = 8192;
     /** Sets the chunk size of the buffer pool to 256 KB. */
     private static final int POOL_CHUNK_ORDER = 5;
@@ -75,7 +78,7 @@ public final class PeerNetwork implements AutoCloseable {
         this.serverTls = authentication.forServer();
         this.timers = timers;
         this.loops = new MultiThreadIoEventLoopGroup(
-                2, PriorityThreads.by(new DefaultThreadFactory("peer-network", true)), NioIoHandler.newFactory());
+                LOOPS, PriorityThreads.by(new DefaultThreadFactory("peer-network", true)), NioIoHandler.newFactory());
         // A full queue results in a "busy" response. Eight threads, because an InstallSnapshot occupies one until it
         // finishes.
         this.workers = new ThreadPoolExecutor(

@@ -20,6 +20,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -131,6 +133,15 @@ public final class PeerServer implements RpcServer {
     /** Calls back on a network thread whenever a peer forwards an entry or requests a read index. */
     public void whenAsked(Runnable callback) {
         onAsked = callback;
+    }
+
+    /**
+     * Registers the handler of a Kvorum-specific request.
+     *
+     * @param executor must be bounded; a handler that never blocks may run on the network thread
+     */
+    public <Q extends Message> void serve(Class<Q> type, Executor executor, BiConsumer<Q, Consumer<Message>> handler) {
+        registerProcessor(new PeerRequestHandler<>(type, executor, handler));
     }
 
     /** Makes this member reject entries while too many wait to be applied. */

@@ -1,4 +1,4 @@
-package io.kvorum.jraft;
+package io.kvorum.jraft.wire;
 
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Handles one type of Kvorum-specific peer request. Runs on the executor, which must be bounded. */
+/** Handles one type of Kvorum-specific peer request. */
 record PeerRequestHandler<Q extends Message>(
         Class<Q> type, Executor executor, BiConsumer<Q, Consumer<Message>> answering) implements RpcProcessor<Q> {
     @Override
