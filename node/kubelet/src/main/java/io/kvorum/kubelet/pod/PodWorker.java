@@ -39,7 +39,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +61,7 @@ final class PodWorker {
     private final PodWorkerContext context;
     private final PodRef ref;
     private final RuntimeObserver observer;
+    private final ObservationCache observation;
     private final StatusPublisher publisher;
     private final DesiredStateTracker tracker;
     private final PodActions actions;
@@ -87,7 +87,6 @@ final class PodWorker {
     private volatile Pod desired;
     private PodWorkerState state = new PodWorkerState.Active();
     private Duration untilNextSync = Duration.ZERO;
-    private PodObservation lastObserved = PodObservation.NOTHING;
     private Instant refreshed = Instant.EPOCH;
     private volatile boolean areVolumesStale;
 
@@ -104,6 +103,7 @@ final class PodWorker {
         this.desired = desired;
         this.ref = PodRef.of(desired);
         this.observer = owner.observer();
+        this.observation = new ObservationCache(previous -> observer.observe(ref.uid(), previous));
         this.publisher = owner.publisher();
         this.tracker = new DesiredStateTracker(context.events());
         this.actions = new PodActions(context, ref);
@@ -137,7 +137,7 @@ final class PodWorker {
             resize.release();
         }
         desired = pod;
-        wake();
+        inbox.offer(WAKE);
     }
 
     /** Evicts the pod. Returns false if the pod is already terminating. */
@@ -176,7 +176,12 @@ final class PodWorker {
     }
 
     void wake() {
+        observation.invalidate();
         inbox.offer(WAKE);
+    }
+
+    boolean hasSeenExitOf(String id) {
+        return task.isClosed() || observation.showsExitOf(id);
     }
 
     Optional<String> reasonToWait() {
@@ -203,7 +208,11 @@ final class PodWorker {
     private void run() throws InterruptedException {
         long waitMillis = sandboxRetry.limit(untilNextSync).toMillis();
         untilNextSync = Duration.ZERO; // After an exception, the task's backoff is the only delay.
-        applyUpdates(task.idle(() -> inbox.poll(waitMillis, TimeUnit.MILLISECONDS)));
+        Update first = task.idle(() -> inbox.poll(waitMillis, TimeUnit.MILLISECONDS));
+        if (first == null) {
+            observation.invalidate();
+        }
+        applyUpdates(first);
         Pod pod = desired;
         long startNanos = System.nanoTime();
         if (sandboxRetry.isDirectoryRestored(startNanos)) {
@@ -243,6 +252,9 @@ final class PodWorker {
     private void applyUpdates(@Nullable Update first) {
         for (Update update = first; update != null; update = inbox.poll()) {
             updateRecord(update.container(), update.change());
+            if (!update.equals(WAKE)) {
+                observation.invalidate();
+            }
         }
     }
 
@@ -254,8 +266,7 @@ final class PodWorker {
             staleGuard.beginRound();
             Pod pod = resize.allocate(desired);
             images.followChanges(pod);
-            PodObservation observed = observer.observe(ref.uid(), lastObserved);
-            lastObserved = observed;
+            PodObservation observed = observation.current();
             adopt(pod, observed);
             PodPlan.Situation situation = situation(pod, observed);
             staleGuard.check(situation);
@@ -283,6 +294,7 @@ final class PodWorker {
                 releaseVolumes(situation);
                 return plan.wakeAt();
             }
+            observation.invalidate();
             for (Action action : plan.actions()) {
                 if (!plan.isStopBeforeRemoval(action) || !context.cri().isContainerd()) {
                     execute(action, situation);
@@ -377,7 +389,7 @@ final class PodWorker {
             if (running.isPresent()
                     && record.probed().filter(running.get().id()::equals).isEmpty()) {
                 String id = running.get().id();
-                Optional<ContainerStatus> before = publishedStatus(pod, id);
+                Optional<ContainerStatus> before = PodContainers.publishedStatus(pod, id);
                 boolean started = before.map(status -> Boolean.TRUE.equals(status.getStarted()))
                         .orElse(false);
                 boolean ready = before.map(status -> Boolean.TRUE.equals(status.getReady()))
@@ -400,17 +412,6 @@ final class PodWorker {
         } catch (SetupFailed failure) {
             actions.warn(pod, failure);
         }
-    }
-
-    private static Optional<ContainerStatus> publishedStatus(Pod pod, String containerId) {
-        if (pod.getStatus() == null) {
-            return Optional.empty();
-        }
-        return Stream.concat(
-                        pod.getStatus().getContainerStatuses().stream(),
-                        pod.getStatus().getInitContainerStatuses().stream())
-                .filter(status -> ("containerd://" + containerId).equals(status.getContainerID()))
-                .findFirst();
     }
 
     private void execute(Action action, PodPlan.Situation situation) {
@@ -475,7 +476,7 @@ final class PodWorker {
 
     private void startContainer(Action.StartContainer start, PodPlan.Situation situation) {
         Pod pod = situation.pod();
-        Container container = container(pod, start.name());
+        Container container = PodContainers.named(pod, start.name());
         Optional<ObservedSandbox> sandbox = situation.observed().currentSandbox();
         if (sandbox.isEmpty() || !images.isReady(pod, container)) {
             return;
@@ -486,6 +487,7 @@ final class PodWorker {
             String id = actions.startContainer(pod, container, start.attempt(), sandbox.get(), processesOf);
             updateRecord(start.name(), old -> old.launched(id, start.nextBackoff(), false, false));
             resize.given(id, container);
+            refreshed = situation.now(); // The start has refreshed the volumes.
             begin(pod, container, id, situation.observed());
         } catch (SetupFailed failure) {
             failedToStart(pod, start, failure.reason(), failure.message());
@@ -498,7 +500,7 @@ final class PodWorker {
         Pod pod = situation.pod();
         resizeActions.widen(resize.actuated(pod, situation.observed()), pod);
         for (ObservedContainer running : containers) {
-            Container container = container(pod, running.name());
+            Container container = PodContainers.named(pod, running.name());
             Optional<String> failure = resizeActions.update(pod, container, running);
             if (failure.isPresent()) {
                 context.events()
@@ -517,13 +519,6 @@ final class PodWorker {
         context.events().warning(pod, Optional.of(start.name()), "Failed", "Error: " + message);
         Instant until = context.clock().instant().plus(RestartBackoff.FIRST);
         updateRecord(start.name(), old -> old.waitingFor(new ContainerRecord.Waiting(reason, message), until));
-    }
-
-    private static Container container(Pod pod, String name) {
-        return PodPhase.allContainers(pod).stream()
-                .filter(each -> each.getName().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("plan names container " + name + " that the pod lacks"));
     }
 
     /** Runs the postStart hook, then starts the probes. */
@@ -554,9 +549,7 @@ final class PodWorker {
             probes.end(target.id());
         }
         context.events().normal(pod, Optional.of(target.name()), "Killing", stop.why());
-        Optional<Checks.Subject> subject = PodPhase.allContainers(pod).stream()
-                .filter(each -> each.getName().equals(target.name()))
-                .findFirst()
+        Optional<Checks.Subject> subject = PodContainers.find(pod, target.name())
                 .map(each -> subject(pod, each, target.id(), situation.observed()));
         hooks.stop(pod, stop, subject);
     }

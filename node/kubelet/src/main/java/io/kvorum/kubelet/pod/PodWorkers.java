@@ -233,15 +233,17 @@ public final class PodWorkers implements AutoCloseable {
     private void onTask(TaskNotice notice) {
         boolean isExit = notice.topic().equals("/tasks/exit") || notice.topic().equals("/tasks/oom");
         if (isExit && !notice.isOfExec()) {
-            podOf(notice.containerId()).flatMap(ref -> worker(ref.uid())).ifPresent(PodWorkers::wakeRepeatedly);
+            podOf(notice.containerId())
+                    .flatMap(ref -> worker(ref.uid()))
+                    .ifPresent(worker -> wakeUntilSeen(worker, notice.containerId()));
         }
     }
 
     /**
-     * Wakes the pod worker now and several more times, because containerd sends an exit event before its CRI plugin has recorded the
+     * Wakes the pod worker until it has seen the exit, because containerd sends an exit event before its CRI plugin has recorded the
      * exit.
      */
-    private static void wakeRepeatedly(PodWorker worker) {
+    private static void wakeUntilSeen(PodWorker worker, String id) {
         worker.wake();
         Threads.start("container-exit", () -> {
             for (int millis : EXIT_RECHECK_MILLIS) {
@@ -249,6 +251,9 @@ public final class PodWorkers implements AutoCloseable {
                     Thread.sleep(millis);
                 } catch (InterruptedException interrupted) {
                     Thread.currentThread().interrupt();
+                    return;
+                }
+                if (worker.hasSeenExitOf(id)) {
                     return;
                 }
                 worker.wake();
