@@ -1,6 +1,10 @@
 package io.kvorum.pki;
 
+import io.kvorum.files.FileDamage;
+import io.kvorum.model.Bytes;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,6 +15,9 @@ import java.util.Queue;
 
 /** Tracks the leaf certificates that a process uses, so that they can be renewed while it runs. Thread-safe. */
 final class CertificatesInUse {
+    /** Parsing a key and verifying a chain are costly, so unchanged files are checked only this often. */
+    private static final Duration RECHECK = Duration.ofHours(1);
+
     private final InstantSource clock;
     private final Map<Path, Kept> kept = new LinkedHashMap<>();
 
@@ -25,12 +32,29 @@ final class CertificatesInUse {
         private LeafProfile profile;
         private Identity identity;
         private final List<ReloadableKeyManager> shownBy = new ArrayList<>();
+        private Bytes checkedContent = Bytes.EMPTY;
+        private Instant checkedAt = Instant.EPOCH;
 
         Kept(LeafFiles files, CertificateAuthority authority, LeafProfile profile, Identity identity) {
             this.files = files;
             this.authority = authority;
             this.profile = profile;
             this.identity = identity;
+        }
+
+        boolean renewUnlessChecked(InstantSource clock) {
+            Instant now = clock.instant();
+            Bytes content = Bytes.wrap(FileDamage.read(files.certificateFile()))
+                    .concat(Bytes.wrap(FileDamage.read(files.keyFile())));
+            if (!content.isEmpty()
+                    && content.equals(checkedContent)
+                    && Duration.between(checkedAt, now).abs().compareTo(RECHECK) < 0) {
+                return false;
+            }
+            boolean isRenewed = renew(clock);
+            checkedContent = isRenewed ? Bytes.EMPTY : content;
+            checkedAt = now;
+            return isRenewed;
         }
 
         boolean renew(InstantSource clock) {
@@ -72,7 +96,7 @@ final class CertificatesInUse {
         Queue<Kept> remaining = new ArrayDeque<>(kept.values());
         try {
             for (Kept leaf : kept.values()) {
-                if (leaf.renew(clock)) {
+                if (leaf.renewUnlessChecked(clock)) {
                     renewed.add(leaf.files.certificateFile());
                 }
                 remaining.remove();

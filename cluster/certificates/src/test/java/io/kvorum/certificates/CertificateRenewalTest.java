@@ -7,6 +7,8 @@ import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -82,5 +84,16 @@ final class CertificateRenewalTest {
                 .mapToDouble(GaugeSnapshot.GaugeDataPointSnapshot::getValue)
                 .min()
                 .orElseThrow();
+    }
+
+    @Test
+    void aFileThatIsDeletedBetweenTwoChecksIsReplaced() throws IOException {
+        ServerCertificates certificates = ServerCertificates.open(data.resolve("server/tls"), clock);
+        certificates.admin();
+        assertThat(certificates.renewDue()).isEmpty();
+
+        Files.delete(data.resolve("server/tls/client-admin.key"));
+
+        assertThat(certificates.renewDue()).containsExactly(data.resolve("server/tls/client-admin.crt"));
     }
 }

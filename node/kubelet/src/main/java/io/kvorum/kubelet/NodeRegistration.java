@@ -1,23 +1,30 @@
 package io.kvorum.kubelet;
 
+import io.fabric8.kubernetes.api.model.Node;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.csi.VolumesInUse;
 import io.kvorum.kubelet.fibrechannel.FibreChannelDisksInUse;
 import io.kvorum.kubelet.iscsi.IscsiDisksInUse;
 import io.kvorum.kubelet.node.NodeHealthCheck;
 import io.kvorum.kubelet.node.NodeStatusReporter;
+import io.kvorum.kubelet.node.RecentValue;
 import io.kvorum.model.task.TaskRegistry;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The kubelet's component that registers the Node, renews its lease and reports its status. One owner starts and closes it. */
 final class NodeRegistration implements AutoCloseable {
     private final KubeletConfig config;
+    private final Supplier<Optional<Node>> cachedNode;
+    private final RecentValue<List<String>> recentVolumes = new RecentValue<>(System::nanoTime);
     private final NodeHealthCheck healthCheck;
     private final NodeStatusReporter statusReporter;
 
     NodeRegistration(KubeletContext context, TaskRegistry tasks) {
         this.config = context.config();
+        this.cachedNode = context.cachedNode();
         this.healthCheck = new NodeHealthCheck(
                 context.runtime().cri(),
                 tasks,
@@ -25,8 +32,7 @@ final class NodeRegistration implements AutoCloseable {
                 context.pressure()::look,
                 this::volumesInUse,
                 context.devices()::counts);
-        var sources =
-                new NodeStatusReporter.Sources(healthCheck::now, healthCheck::runtimeVersion, context.cachedNode());
+        var sources = new NodeStatusReporter.Sources(healthCheck::now, healthCheck::runtimeVersion, cachedNode);
         this.statusReporter = new NodeStatusReporter(
                 config, context.api(), context.events(), context.hostName(), sources, context.clock());
     }
@@ -56,7 +62,17 @@ final class NodeRegistration implements AutoCloseable {
         statusReporter.reportSoon();
     }
 
+    /** The search visits every pod's directory, so it runs at each check only on a node with attached volumes. */
     private List<String> volumesInUse() {
+        boolean hasNoneAttached = cachedNode
+                .get()
+                .map(Node::getStatus)
+                .filter(status -> status.getVolumesAttached().isEmpty())
+                .isPresent();
+        return recentVolumes.get(last -> last.isEmpty() && hasNoneAttached, this::findVolumesInUse);
+    }
+
+    private List<String> findVolumesInUse() {
         return Stream.of(
                         new VolumesInUse(config.paths()).names(),
                         new IscsiDisksInUse(config.paths()).names(),

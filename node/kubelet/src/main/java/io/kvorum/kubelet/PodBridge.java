@@ -11,7 +11,6 @@ import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.AddressRequests;
 import io.kvorum.network.BridgeNetwork;
 import io.kvorum.network.BridgeRepair;
-import io.kvorum.network.kernel.NetworkDevice;
 import io.kvorum.network.overlay.OverlayConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,7 +42,6 @@ final class PodBridge implements AutoCloseable {
         this.overlays = List.copyOf(overlays);
         this.requests = requests;
         this.task = BackgroundTask.named("pod-bridge")
-                .every(NetworkDevice.CHECK_INTERVAL)
                 .expecting(EnvironmentFailed.class, IOException.class, UncheckedIOException.class)
                 .build(() -> {
                     repair.check(podCidrs);
@@ -52,6 +50,17 @@ final class PodBridge implements AutoCloseable {
                             .filter(cidrs -> !cidrs.equals(podCidrs))
                             .ifPresent(this::write);
                 });
+        nodes.onChange((_, node) -> {
+            if (node != null
+                    && node.getMetadata().getName().equals(config.identity().name())) {
+                verify();
+            }
+        });
+    }
+
+    /** Restores the bridge if a part of it was removed, in the background. */
+    void verify() {
+        task.wake();
     }
 
     /** After a reboot without a reachable server, static pods use the previous pod CIDRs. Returns false if there are none. */

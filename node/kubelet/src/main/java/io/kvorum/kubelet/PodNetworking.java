@@ -22,6 +22,7 @@ import io.kvorum.network.PodForwarding.Masquerading;
 import io.kvorum.network.dns.ClusterDns;
 import io.kvorum.network.dns.DnsConfig;
 import io.kvorum.network.dns.DnsScope;
+import io.kvorum.network.kernel.NetworkEvents;
 import io.kvorum.network.overlay.FlannelSettings;
 import io.kvorum.network.overlay.NodeOverlay;
 import io.kvorum.network.overlay.OverlayConfig;
@@ -98,6 +99,11 @@ final class PodNetworking implements AutoCloseable {
                         dnsConfig(),
                         context.clock()));
 
+        NetworkEvents events = parts.started("network events", new NetworkEvents(() -> {
+            overlays.forEach(NodeOverlay::verify);
+            bridge.verify();
+            dns.verify();
+        }));
         this.startup = new StartupSequence("pod-network-startup")
                 .then(this::detectBoot)
                 .then(this::removeDisabledPolicies)
@@ -107,6 +113,7 @@ final class PodNetworking implements AutoCloseable {
                 .until(this::configurePodCidr)
                 .list(informers)
                 .then(this::startOverlays)
+                .then(events::start)
                 .then(() -> startDns(dns))
                 .then(proxy::start)
                 .then(() -> policies.ifPresent(NetworkPolicies::start))

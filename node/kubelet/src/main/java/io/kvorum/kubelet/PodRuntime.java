@@ -35,6 +35,7 @@ import io.kvorum.kubelet.image.ImagePulls;
 import io.kvorum.kubelet.image.RuntimeImageVolumes;
 import io.kvorum.kubelet.linux.Cgroups;
 import io.kvorum.kubelet.linux.CpuTopology;
+import io.kvorum.kubelet.linux.DirectoryChanges;
 import io.kvorum.kubelet.linux.HostInfo;
 import io.kvorum.kubelet.linux.LinuxMounts;
 import io.kvorum.kubelet.linux.SystemdSlices;
@@ -87,6 +88,8 @@ final class PodRuntime implements AutoCloseable {
     private final CountDownLatch podsCurrent = new CountDownLatch(1);
     private final CountDownLatch running = new CountDownLatch(1);
     private final ShutdownStack parts = new ShutdownStack();
+    private final DirectoryChanges manifestChanges =
+            parts.started("manifest watch", new DirectoryChanges(System::nanoTime));
     private final BackgroundTask staticPodsTask = BackgroundTask.named("static-pods")
             .every(MANIFEST_SCAN_INTERVAL)
             .expecting(KubernetesClientException.class, UncheckedIOException.class)
@@ -228,7 +231,10 @@ final class PodRuntime implements AutoCloseable {
     }
 
     private void syncStaticPods() {
-        staticPods.scan();
+        if (manifestChanges.isScanDue() || staticPodsKnown.getCount() > 0) {
+            config.staticPodPaths().forEach(manifestChanges::watch);
+            staticPods.scan();
+        }
         staticPodsKnown.countDown();
         if (podsCurrent.getCount() == 0) {
             staticPods.mirror(pods());

@@ -41,16 +41,14 @@ final class HostFirewall {
     }
 
     /**
-     * Restores missing rules, which a firewall may have flushed with its own.
+     * Restores missing rules, which a firewall may have flushed with its own. Returns false if none was missing.
      *
      * @throws CommandFailed if iptables fails
      */
-    void ensure() {
+    boolean ensure() {
         String program = IpFamily.of(clusterCidr).select("iptables", "ip6tables");
-        ensure(program);
-        if (hasLegacyTables()) {
-            ensure(program + "-legacy");
-        }
+        boolean isRestored = ensure(program);
+        return (hasLegacyTables() && ensure(program + "-legacy")) || isRestored;
     }
 
     /**
@@ -66,14 +64,16 @@ final class HostFirewall {
         }
     }
 
-    private void ensure(String program) {
+    private boolean ensure(String program) {
         String found = list(program);
         if (found.isEmpty() || !found.equals(complete.get(program))) {
             run(List.of(program + "-restore", "--noflush", "-w", LOCK_SECONDS), script(clusterCidr, found));
             if (complete.put(program, list(program)) != null) {
                 LOG.atInfo().addKeyValue("program", program).log("restored the host firewall's rules for pods");
             }
+            return true;
         }
+        return false;
     }
 
     /** Our rules, and the last rule of each chain that jumps to them, which may belong to a firewall that was enabled later. */

@@ -9,21 +9,35 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Coalesces the changes that a task must apply to the kernel. A change stays pending until it is {@link #applied}, so no exception loses
- * it. The initial state counts as a change. Any thread may {@link #signal}; only the task calls the other methods.
+ * it. The initial state counts as a change. Any thread may {@link #signal} and {@link #wake}; only the task calls the other methods.
  */
 public final class PendingChanges {
-    private final BlockingQueue<Boolean> signals = new ArrayBlockingQueue<>(1);
+    /** Holds at most one of each: true for a change, and false for a wake-up. */
+    private final BlockingQueue<Boolean> signals = new ArrayBlockingQueue<>(2);
+
     private boolean isPending = true;
 
     public void signal() {
-        signals.offer(true);
+        add(true);
+    }
+
+    /** Ends the current or next wait without a change. */
+    public void wake() {
+        add(false);
+    }
+
+    private synchronized void add(boolean isChange) {
+        if (!signals.contains(isChange)) {
+            signals.add(isChange);
+        }
     }
 
     /** Waits for a change, and returns false if none is pending after the timeout. */
     public boolean await(BackgroundTask task, Duration timeout) throws InterruptedException {
         if (!isPending) {
             task.progressed();
-            isPending = task.idle(() -> signals.poll(TimerGrid.align(timeout).toNanos(), TimeUnit.NANOSECONDS)) != null;
+            isPending = Boolean.TRUE.equals(
+                    task.idle(() -> signals.poll(TimerGrid.align(timeout).toNanos(), TimeUnit.NANOSECONDS)));
         }
         return isPending;
     }
@@ -32,7 +46,7 @@ public final class PendingChanges {
     public void gather(Duration delay) throws InterruptedException {
         isPending = true;
         Thread.sleep(delay);
-        signals.clear();
+        signals.remove(true);
     }
 
     public void applied() {

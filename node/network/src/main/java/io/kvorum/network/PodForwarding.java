@@ -3,9 +3,11 @@ package io.kvorum.network;
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.kernel.KernelCallFailed;
+import io.kvorum.network.kernel.LegacyFilterTable;
 import io.kvorum.network.kernel.NetworkDevice;
 import io.kvorum.network.kernel.RuleCounter;
 import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +44,10 @@ public final class PodForwarding implements AutoCloseable {
     private final BackgroundTask task;
     private boolean isMasqueradingSet;
     private int firewallGeneration;
+
+    /** The layout of the legacy table when it was last found complete. */
+    private Optional<String> legacyLayout = Optional.empty();
+
     private long nextPollNanos = System.nanoTime();
     private volatile String overlayRules = "";
     private String loadedOverlayRules = "";
@@ -100,11 +106,7 @@ public final class PodForwarding implements AutoCloseable {
         try {
             masquerade();
             try {
-                int generation = RuleCounter.generation();
-                if (generation != firewallGeneration || (isPollDue && firewall.hasLegacyTables())) {
-                    firewall.ensure();
-                    firewallGeneration = generation;
-                }
+                checkFirewall(isPollDue);
             } finally {
                 loadOverlayRules();
             }
@@ -113,6 +115,19 @@ public final class PodForwarding implements AutoCloseable {
                     "failed to set the forwarding rules for pods (configure the firewall to accept traffic forwarded from and to %s)"
                             .formatted(clusterCidr),
                     failure);
+        }
+    }
+
+    private void checkFirewall(boolean isPollDue) {
+        int generation = RuleCounter.generation();
+        boolean checksLegacy = isPollDue && firewall.hasLegacyTables();
+        Optional<String> layout = checksLegacy ? LegacyFilterTable.layout(family) : Optional.empty();
+        if (generation != firewallGeneration || (checksLegacy && (layout.isEmpty() || !layout.equals(legacyLayout)))) {
+            legacyLayout = Optional.empty();
+            boolean isRestored = firewall.ensure();
+            firewallGeneration = generation;
+            // A second flush would bring back the layout from before the repair.
+            legacyLayout = isRestored ? Optional.empty() : layout;
         }
     }
 

@@ -40,4 +40,15 @@ class PendingChangesTest {
 
         assertThat(changes.await(task, Duration.ZERO)).isTrue();
     }
+
+    @Test
+    void aWakeUpIsNoChangeAndHidesNone() throws InterruptedException {
+        changes.applied();
+        changes.wake();
+        changes.wake();
+        changes.signal();
+
+        assertThat(changes.await(task, Duration.ofDays(1))).isFalse();
+        assertThat(changes.await(task, Duration.ZERO)).isTrue();
+    }
 }

@@ -17,12 +17,14 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -193,15 +195,24 @@ public final class Bootstrap implements AutoCloseable {
 
     /** Creates the object, or resets everything except its metadata to the desired state. */
     private void ensureSame(Entry entry) {
-        if (!createUnlessThere(entry)) {
-            update(entry, current -> {
-                ObjectNode next = entry.object().deepCopy();
-                next.set(
-                        "metadata",
-                        Objects.requireNonNull(current.get("metadata")).deepCopy());
-                return next;
-            });
+        UnaryOperator<ObjectNode> reset = current -> {
+            ObjectNode next = entry.object().deepCopy();
+            next.set("metadata", Objects.requireNonNull(current.get("metadata")).deepCopy());
+            return next;
+        };
+        // After startup, the local replica shows that there is nothing to do without a request to the leader.
+        boolean isSame = isComplete
+                && localCopy(entry)
+                        .filter(copy -> reset.apply(copy).equals(copy))
+                        .isPresent();
+        if (!isSame && !createUnlessThere(entry)) {
+            update(entry, reset);
         }
+    }
+
+    private Optional<ObjectNode> localCopy(Entry entry) {
+        ObjectPath path = path(entry);
+        return registry.seek(path, "0").object().map(stored -> registry.tree(path.type(), stored));
     }
 
     /** @return false if the object already existed */
@@ -236,7 +247,7 @@ public final class Bootstrap implements AutoCloseable {
         }
     }
 
-    private void update(Entry entry, java.util.function.UnaryOperator<ObjectNode> change) {
+    private void update(Entry entry, UnaryOperator<ObjectNode> change) {
         ObjectPath path = path(entry);
         ObjectNode current = registry.tree(path.type(), registry.get(path).object());
         if (!change.apply(current).equals(current)) {

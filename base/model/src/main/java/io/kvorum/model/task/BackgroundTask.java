@@ -91,6 +91,10 @@ public final class BackgroundTask implements AutoCloseable {
         return monitor.health(thread);
     }
 
+    boolean mayBeUnhealthy() {
+        return monitor.mayBeUnhealthy();
+    }
+
     /** Stops the task: interrupts the current run and waits up to five seconds for it. A step may call this to make its run the last. */
     @Override
     public void close() {

@@ -113,6 +113,10 @@ final class TaskMonitor {
         return health;
     }
 
+    synchronized boolean mayBeUnhealthy() {
+        return busySince != NEVER || failures != null;
+    }
+
     private TaskHealth current() {
         if (busySince != NEVER && isOlder(busySince, settings.deadline())) {
             return health(

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +33,7 @@ public final class TaskRegistry implements Thread.UncaughtExceptionHandler {
             var registry = new TaskRegistry();
             Thread.setDefaultUncaughtExceptionHandler(registry);
             // Reading a task's health logs a hang.
-            BackgroundTask.named("hang-check").every(HANG_CHECK_INTERVAL).start(registry::all);
+            BackgroundTask.named("hang-check").every(HANG_CHECK_INTERVAL).start(registry::unhealthy);
             BackgroundTask.named("carrier-watchdog")
                     .every(CarrierWatchdog.INTERVAL)
                     .onPlatformThread()
@@ -49,15 +50,25 @@ public final class TaskRegistry implements Thread.UncaughtExceptionHandler {
 
     /** Returns the health of all running tasks, sorted by name and subject. */
     public List<TaskHealth> all() {
-        return tasks.stream()
-                .map(BackgroundTask::health)
+        return healthOf(tasks.stream());
+    }
+
+    /** Like {@link #all}, but omits healthy tasks at little cost. */
+    public List<TaskHealth> unhealthy() {
+        return healthOf(tasks.stream().filter(BackgroundTask::mayBeUnhealthy)).stream()
+                .filter(task -> task.state() != TaskHealth.State.HEALTHY)
+                .toList();
+    }
+
+    private static List<TaskHealth> healthOf(Stream<BackgroundTask> some) {
+        return some.map(BackgroundTask::health)
                 .sorted(Comparator.comparing(TaskHealth::name).thenComparing(TaskHealth::subject))
                 .toList();
     }
 
     /** Returns the tasks that have failed or hang. */
     public List<TaskHealth> broken() {
-        return all().stream().filter(TaskHealth::isBroken).toList();
+        return unhealthy().stream().filter(TaskHealth::isBroken).toList();
     }
 
     /** Returns the work done since the process started, by task name. */

@@ -1,6 +1,7 @@
 package io.kvorum.kubelet.csi;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.kubelet.linux.DirectoryChanges;
 import io.kvorum.kubelet.plugin.PluginFailed;
 import io.kvorum.kubelet.plugin.PluginHandler;
 import io.kvorum.kubelet.plugin.PluginRejected;
@@ -68,7 +69,9 @@ public final class PluginRegistry implements AutoCloseable {
     private final BackgroundTask task = BackgroundTask.named("plugin-registry")
             .every(SCAN_INTERVAL)
             .uninterruptible()
-            .build(this::look);
+            .build(this::check);
+    private final DirectoryChanges changes = new DirectoryChanges(System::nanoTime);
+    private SortedMap<Path, String> sockets = new TreeMap<>();
     private String toldNode = "";
 
     /** @param nodeUid the UID of the most recently registered Node; empty before registration */
@@ -83,15 +86,27 @@ public final class PluginRegistry implements AutoCloseable {
         task.start();
     }
 
+    private void check() {
+        if (changes.isScanDue()) {
+            look();
+        } else {
+            reconcile();
+        }
+    }
+
     /** Reconciles the registered drivers with the existing sockets. */
     void look() {
+        sockets = findSockets();
+        reconcile();
+    }
+
+    private void reconcile() {
         String node = nodeUid.get();
         if (!toldNode.isEmpty() && !toldNode.equals(node)) {
             // The published driver information was deleted with the Node.
             plugins.replaceAll((_, plugin) -> Plugin.found(plugin.file(), plugin.driver()));
         }
         toldNode = node;
-        SortedMap<Path, String> sockets = sockets();
         Map.copyOf(plugins).forEach((path, plugin) -> {
             if (!sockets.containsKey(path)) {
                 drop(path, plugin);
@@ -107,15 +122,21 @@ public final class PluginRegistry implements AutoCloseable {
         });
     }
 
-    private SortedMap<Path, String> sockets() {
-        SortedMap<Path, String> sockets = new TreeMap<>();
+    private SortedMap<Path, String> findSockets() {
+        SortedMap<Path, String> found = new TreeMap<>();
+        changes.watch(directory);
         try (Stream<Path> files = Files.walk(directory, DEEPEST)) {
-            files.filter(file -> !file.getFileName().toString().startsWith("."))
-                    .forEach(file -> fileOf(file).ifPresent(id -> sockets.put(file, id)));
+            files.forEach(file -> {
+                if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+                    changes.watch(file);
+                } else if (!file.getFileName().toString().startsWith(".")) {
+                    fileOf(file).ifPresent(id -> found.put(file, id));
+                }
+            });
         } catch (IOException | UncheckedIOException unreadable) {
             LOG.atDebug().addKeyValue("why", unreadable.toString()).log("failed to list the plugin sockets");
         }
-        return sockets;
+        return found;
     }
 
     /** Empty if the path is not a socket. */
@@ -218,5 +239,6 @@ public final class PluginRegistry implements AutoCloseable {
     @Override
     public void close() {
         task.cancel();
+        changes.close();
     }
 }

@@ -10,12 +10,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 
 /** Measures the node's resource pressure. Thread-safe, and cheap enough to call every second. */
 public final class PressureGauge {
-    /** The interval between inode counts. Each count starts a process, and inodes run out slowly. */
+    /** The interval between inode counts. Inodes run out slowly. */
     private static final Duration INODE_LOOK = Duration.ofMinutes(1);
 
     private final NodePaths paths;
@@ -42,9 +41,8 @@ public final class PressureGauge {
         levels.put(EvictionSignal.IMAGE_DISK, disk(paths.containerdRoot()));
         if (!now.isBefore(inodesRead.plus(INODE_LOOK))) {
             inodesRead = now;
-            List<Level> free = Inodes.of(List.of(paths.kubelet(), paths.agent(), paths.containerdRoot()));
-            inodes.put(EvictionSignal.NODE_INODES, free.get(0).scarcer(free.get(1)));
-            inodes.put(EvictionSignal.IMAGE_INODES, free.get(2));
+            inodes.put(EvictionSignal.NODE_INODES, Inodes.of(paths.kubelet()).scarcer(Inodes.of(paths.agent())));
+            inodes.put(EvictionSignal.IMAGE_INODES, Inodes.of(paths.containerdRoot()));
         }
         levels.putAll(inodes);
         return history.judge(levels, now);

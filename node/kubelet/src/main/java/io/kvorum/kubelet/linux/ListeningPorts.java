@@ -11,15 +11,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Lists the ports on which the host's processes accept external connections. Stateless. */
+/** Lists the ports on which the host's processes accept external connections. Immutable. */
 public final class ListeningPorts {
     /** Node ports and ephemeral ports start here. */
     private static final int FIRST_OF_OTHERS = 30_000;
@@ -33,7 +35,14 @@ public final class ListeningPorts {
     /** The prefix of an IPv4-mapped address in an IPv6 table. */
     private static final String MAPPED = "^0{16}FFFF0000";
 
-    private ListeningPorts() {}
+    private final Map<String, List<Socket>> tables = new TreeMap<>();
+
+    /** Reads each socket table once, because the kernel walks its whole hash table of connections for that. */
+    public ListeningPorts(Path procNet) {
+        for (String table : List.of("tcp", "tcp6", "udp", "udp6")) {
+            tables.put(table, sockets(procNet.resolve(table)));
+        }
+    }
 
     /**
      * Such as {@code TCP/22,TCP/80,UDP/123}. Sockets bound only to other addresses, such as those of cluster DNS or a bridge's name
@@ -41,16 +50,11 @@ public final class ListeningPorts {
      *
      * @param addresses the addresses at which other hosts reach the node
      */
-    public static String text(Path procNet, List<String> addresses) {
+    public String text(List<String> addresses) {
         Set<String> own = Set.copyOf(addresses);
         NavigableSet<Integer> tcp = new TreeSet<>();
         NavigableSet<Integer> udp = new TreeSet<>();
-        for (String table : List.of("tcp", "tcp6")) {
-            read(procNet.resolve(table), own, tcp);
-        }
-        for (String table : List.of("udp", "udp6")) {
-            read(procNet.resolve(table), own, udp);
-        }
+        tables.forEach((table, sockets) -> addPorts(sockets, own, table.startsWith("tcp") ? tcp : udp));
         List<String> all = new ArrayList<>();
         tcp.forEach(port -> all.add("TCP/" + port));
         udp.forEach(port -> all.add("UDP/" + port));
@@ -61,10 +65,10 @@ public final class ListeningPorts {
      * Returns the sockets that are bound to another specific address in the families of the given addresses, such as {@code TCP/127.0.0.1:53}.
      * ServiceLB does not intercept traffic to these sockets.
      */
-    public static String onOtherAddresses(Path procNet, List<String> addresses) {
+    public String onOtherAddresses(List<String> addresses) {
         SortedSet<String> found = new TreeSet<>();
-        for (String table : List.of("tcp", "tcp6", "udp", "udp6")) {
-            for (Socket socket : sockets(procNet.resolve(table))) {
+        tables.forEach((table, sockets) -> {
+            for (Socket socket : sockets) {
                 if (!socket.address().matches("0+")) {
                     String address = decode(socket.address());
                     if (!addresses.contains(address)
@@ -75,7 +79,7 @@ public final class ListeningPorts {
                     }
                 }
             }
-        }
+        });
         return found.stream().limit(MOST).collect(Collectors.joining(","));
     }
 
@@ -93,8 +97,8 @@ public final class ListeningPorts {
         return address.matches("0+") || own.contains(decode(address));
     }
 
-    private static void read(Path table, Set<String> own, NavigableSet<Integer> ports) {
-        sockets(table).stream()
+    private static void addPorts(List<Socket> sockets, Set<String> own, NavigableSet<Integer> ports) {
+        sockets.stream()
                 .filter(socket -> isReached(socket.address(), own))
                 .map(Socket::port)
                 .forEach(ports::add);

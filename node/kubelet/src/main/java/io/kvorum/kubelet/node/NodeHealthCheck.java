@@ -28,17 +28,14 @@ public final class NodeHealthCheck {
     /** A task that recovers within this time does not make the node not Ready. */
     private static final Duration FAILURE_GRACE = Duration.ofSeconds(10);
 
-    private static final Duration IMAGE_LIST_INTERVAL = Duration.ofSeconds(10);
-
-    private record ImageList(List<NodeHealth.NodeImage> images, long atNanos) {}
-
     private final CriClient cri;
     private final TaskRegistry tasks;
     private final BooleanSupplier runtimeIsUp;
     private final Supplier<Pressure> pressure;
     private final Supplier<List<String>> volumesInUse;
     private final Supplier<SortedMap<String, DeviceCount>> devices;
-    private volatile ImageList imageList = new ImageList(List.of(), 0);
+    private final RecentValue<List<NodeHealth.NodeImage>> recentImages = new RecentValue<>(System::nanoTime);
+    private final RecentValue<Optional<String>> recentCondition = new RecentValue<>(System::nanoTime);
     private volatile boolean isShuttingDown;
     private volatile StatusResponse runtimeStatus = StatusResponse.getDefaultInstance();
     private volatile String runtimeVersion = "containerd://unknown";
@@ -67,7 +64,7 @@ public final class NodeHealthCheck {
                 conditions.contains(EvictionSignal.Condition.MEMORY),
                 conditions.contains(EvictionSignal.Condition.DISK),
                 conditions.contains(EvictionSignal.Condition.PIDS),
-                trouble.isPresent() ? List.of() : recentImages(),
+                trouble.isPresent() ? List.of() : recentImages.get(list -> !list.isEmpty(), this::images),
                 volumesInUse.get(),
                 devices.get(),
                 runtimeStatus);
@@ -97,7 +94,7 @@ public final class NodeHealthCheck {
     }
 
     private Optional<String> dnsFailure() {
-        return tasks.all().stream()
+        return tasks.unhealthy().stream()
                 .filter(task -> task.name().equals("dns-start") && task.state() == TaskHealth.State.RETRYING)
                 .map(TaskHealth::reason)
                 .findFirst();
@@ -105,8 +102,13 @@ public final class NodeHealthCheck {
 
     private Optional<String> runtimeTrouble() {
         if (!runtimeIsUp.getAsBoolean()) {
+            recentCondition.forget();
             return Optional.of("container runtime is down");
         }
+        return recentCondition.get(Optional::isEmpty, this::failedCondition);
+    }
+
+    private Optional<String> failedCondition() {
         try {
             runtimeStatus = cri.statusOf(false);
             return runtimeStatus.getStatus().getConditionsList().stream()
@@ -124,15 +126,6 @@ public final class NodeHealthCheck {
                 : "container runtime not ready";
         return "%s: %s=false reason:%s message:%s"
                 .formatted(what, condition.getType(), condition.getReason(), condition.getMessage());
-    }
-
-    private List<NodeHealth.NodeImage> recentImages() {
-        ImageList last = imageList;
-        if (last.images().isEmpty() || System.nanoTime() - last.atNanos() >= IMAGE_LIST_INTERVAL.toNanos()) {
-            last = new ImageList(List.copyOf(images()), System.nanoTime());
-            imageList = last;
-        }
-        return last.images();
     }
 
     private List<NodeHealth.NodeImage> images() {

@@ -100,8 +100,9 @@ final class NodeObjectBuilder {
         List<String> reachable = Stream.concat(
                         config.identity().addresses().stream(), config.identity().externalAddresses().stream())
                 .toList();
-        annotations.put("kvorum.io/listening-ports", ListeningPorts.text(Path.of("/proc/net"), reachable));
-        annotations.put("kvorum.io/bound-ports", ListeningPorts.onOtherAddresses(Path.of("/proc/net"), reachable));
+        var ports = new ListeningPorts(Path.of("/proc/net"));
+        annotations.put("kvorum.io/listening-ports", ports.text(reachable));
+        annotations.put("kvorum.io/bound-ports", ports.onOtherAddresses(reachable));
         return annotations;
     }
 

@@ -66,11 +66,17 @@ public final class NodeStatusReporter implements AutoCloseable {
     private final BackgroundTask statusTask;
     private final HeartbeatGap silence;
     private final AnnotationRateLimiter annotationChanges = new AnnotationRateLimiter();
+
+    /** Avoids building and comparing the whole status at each check. */
+    private final RecentValue<Inputs> lastInputs = new RecentValue<>(System::nanoTime);
+
     private NodeStatus reported = new NodeStatus();
     private Instant reportedAt = Instant.EPOCH;
     private boolean isTroubled = true;
     private boolean isAnnotationPending;
     private volatile String nodeUid = "";
+
+    private record Inputs(NodeHealth health, NodeStatus stored) {}
 
     /** The inputs of the node's status. {@code cachedNode} is empty until the nodes have been listed. */
     public record Sources(
@@ -226,17 +232,34 @@ public final class NodeStatusReporter implements AutoCloseable {
         Instant now = clock.instant();
         NodeHealth found = sources.health().get();
         isTroubled = found.trouble().isPresent();
-        NodeStatus status = view.status(found, sources.runtimeVersion().get(), reported, now);
         NodeStatus stored = sources.cachedNode().get().map(Node::getStatus).orElse(reported);
+        var inputs = new Inputs(found, stored);
+        if (silence.isOver()
+                || isReportDue(now)
+                || lastInputs.find().filter(inputs::equals).isEmpty()) {
+            lastInputs.forget();
+            if (report(found, stored, now)) {
+                lastInputs.set(inputs);
+            }
+        }
+    }
+
+    private boolean isReportDue(Instant now) {
+        return !reportedAt
+                .plus(config.limits().get(KubeletOptions.NODE_STATUS_REPORT_FREQUENCY))
+                .isAfter(now);
+    }
+
+    /** Returns false if the Node was missing, so that the status must be sent again. */
+    private boolean report(NodeHealth found, NodeStatus stored, Instant now) {
+        NodeStatus status = view.status(found, sources.runtimeVersion().get(), reported, now);
         Map<String, @Nullable String> extended = ExtendedResources.allocatableChanges(stored, status);
         if (!NodeObjectBuilder.differ(status, reported)
                 && extended.isEmpty()
                 && !isMarkedUnknown(stored)
                 && !silence.isOver()
-                && reportedAt
-                        .plus(config.limits().get(KubeletOptions.NODE_STATUS_REPORT_FREQUENCY))
-                        .isAfter(now)) {
-            return;
+                && !isReportDue(now)) {
+            return true;
         }
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         // A merge patch keeps omitted fields, so an empty volumesInUse must be set to null.
@@ -254,12 +277,11 @@ public final class NodeStatusReporter implements AutoCloseable {
             reported = status;
             reportedAt = now;
             silence.reported();
-        } else {
-            LOG.atWarn()
-                    .addKeyValue("node", config.identity().name())
-                    .log("node object was deleted, registering again");
-            registered();
+            return true;
         }
+        LOG.atWarn().addKeyValue("node", config.identity().name()).log("node object was deleted, registering again");
+        registered();
+        return false;
     }
 
     /** Returns true if the control plane considers this node lost, as after a restore. */

@@ -1,6 +1,7 @@
 package io.kvorum.kubelet.probe;
 
 import io.fabric8.kubernetes.api.model.Probe;
+import io.kvorum.model.TimerGrid;
 import io.kvorum.model.task.BackgroundTask;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -170,7 +171,12 @@ public final class ContainerProbes implements AutoCloseable {
             if (listener.wasPausedSince(beginNanos)) {
                 return;
             }
+            Duration aligned = TimerGrid.align(period);
             CheckOutcome outcome = checks.run(probe, subject);
+            // A failing container gets its whole period. Commands that start together could time out on a slow host.
+            if (outcome.healthy() && probe.getExec() == null) {
+                dueNanos = beginNanos + aligned.toNanos();
+            }
             if (!listener.wasPausedSince(beginNanos) && !handle(outcome)) {
                 task.cancel();
             }

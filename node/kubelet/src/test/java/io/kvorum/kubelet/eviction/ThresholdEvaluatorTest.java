@@ -1,6 +1,7 @@
 package io.kvorum.kubelet.eviction;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.kvorum.kubelet.config.EvictionSettings;
 import io.kvorum.kubelet.config.EvictionSignal;
@@ -8,6 +9,8 @@ import io.kvorum.kubelet.config.EvictionSignal.Condition;
 import io.kvorum.kubelet.config.Threshold;
 import io.kvorum.kubelet.config.ThresholdValue;
 import io.kvorum.kubelet.eviction.Pressure.Level;
+import io.kvorum.network.Command;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -87,8 +90,21 @@ class ThresholdEvaluatorTest {
         assertThat(history.judge(Map.of(), START)).isEqualTo(Pressure.NONE);
         assertThat(history.judge(Map.of(EvictionSignal.NODE_INODES, new Level(0, 0)), START))
                 .isEqualTo(Pressure.NONE);
-        assertThat(Inodes.parse("17 20\n0 0\n", 2)).containsExactly(new Level(17, 20), new Level(0, 0));
-        assertThat(Inodes.parse("stat: odd\n", 1)).containsExactly(new Level(0, 0));
+        assertThat(Inodes.of(Path.of("/proc"))).isEqualTo(new Level(0, 0));
+        assertThat(Inodes.of(Path.of("/proc/missing"))).isEqualTo(new Level(0, 0));
+    }
+
+    @Test
+    void inodeCountsAreThoseOfStat() {
+        String[] counts = Command.of(Duration.ofSeconds(30), "stat", "-f", "-c", "%d %c", "/dev/shm")
+                .runOrThrow()
+                .strip()
+                .split(" ");
+
+        Level level = Inodes.of(Path.of("/dev/shm"));
+
+        assertThat(level.capacity()).isEqualTo(Long.parseLong(counts[1]));
+        assertThat(level.available()).isCloseTo(Long.parseLong(counts[0]), within(1000L));
     }
 
     @Test

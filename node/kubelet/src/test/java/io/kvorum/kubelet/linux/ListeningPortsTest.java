@@ -33,7 +33,7 @@ class ListeningPortsTest {
                         + "   1: 00000000000000000000000001000000:0277 00000000000000000000000000000000:0000 0A 0:0\n");
         Files.writeString(proc.resolve("udp"), HEAD + "  12: 00000000:007B 00000000:0000 07 00000000:00000000 00:0\n");
 
-        assertThat(ListeningPorts.text(proc, NODE)).isEqualTo("TCP/22,TCP/80,UDP/123");
+        assertThat(new ListeningPorts(proc).text(NODE)).isEqualTo("TCP/22,TCP/80,UDP/123");
     }
 
     @Test
@@ -47,7 +47,8 @@ class ListeningPortsTest {
         Files.writeString(proc.resolve("tcp"), HEAD + "   1: " + node + ":0050 00000000:0000 0A 0:0\n");
         Files.writeString(proc.resolve("tcp6"), HEAD + mapped.formatted(node, "01BB", "0A"));
 
-        assertThat(ListeningPorts.text(proc, NODE)).isEqualTo("TCP/80,TCP/443");
-        assertThat(ListeningPorts.onOtherAddresses(proc, NODE)).isEqualTo("UDP/169.254.20.10:53,UDP/192.168.122.1:53");
+        assertThat(new ListeningPorts(proc).text(NODE)).isEqualTo("TCP/80,TCP/443");
+        assertThat(new ListeningPorts(proc).onOtherAddresses(NODE))
+                .isEqualTo("UDP/169.254.20.10:53,UDP/192.168.122.1:53");
     }
 }

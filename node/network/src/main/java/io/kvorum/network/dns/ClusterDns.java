@@ -82,7 +82,6 @@ public final class ClusterDns implements AutoCloseable {
                 random);
         this.task = BackgroundTask.named("dns-start")
                 .after(NetworkDevice.CHECK_INTERVAL)
-                .every(NetworkDevice.CHECK_INTERVAL)
                 .backoff(Duration.ofSeconds(1), RETRY)
                 .expecting(IOException.class)
                 .build(this::listen);
@@ -113,6 +112,11 @@ public final class ClusterDns implements AutoCloseable {
             task.wake(); // The task retries and reports it.
         }
         task.start();
+    }
+
+    /** Restores the listen address if it was removed, in the background. */
+    public void verify() {
+        task.wake();
     }
 
     private synchronized void listen() throws IOException {

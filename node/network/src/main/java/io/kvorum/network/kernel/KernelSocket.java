@@ -4,6 +4,8 @@ import io.kvorum.model.linux.Libc;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,6 +14,7 @@ public final class KernelSocket implements AutoCloseable {
     private static final int AF_NETLINK = 16;
     private static final int AF_PACKET = 17;
     private static final int SOCK_RAW = 3;
+    private static final int IPPROTO_RAW = 255;
     private static final int SOCK_CLOEXEC = 0x80000;
     private static final int MSG_DONTWAIT = 0x40;
     private static final int LONGEST_ANSWER_BYTES = 8192;
@@ -40,6 +43,25 @@ public final class KernelSocket implements AutoCloseable {
         return new KernelSocket(AF_NETLINK, protocol);
     }
 
+    /** A raw IP socket, for the options of legacy iptables. It receives no packets. */
+    static KernelSocket forOptions(int family) {
+        return new KernelSocket(family, IPPROTO_RAW);
+    }
+
+    /**
+     * A NETLINK_ROUTE socket for notifications.
+     *
+     * @param groups a mask of RTMGRP constants
+     */
+    static KernelSocket forNotifications(int groups, byte[] filter) {
+        ByteBuffer address = ByteBuffer.allocate(12).order(ByteOrder.nativeOrder()); // struct sockaddr_nl
+        return forAddresses()
+                .bound(
+                        address.putShort((short) AF_NETLINK).putInt(8, groups).array(),
+                        filter,
+                        "binding a netlink socket");
+    }
+
     /**
      * A socket for whole Ethernet frames.
      *
@@ -47,15 +69,18 @@ public final class KernelSocket implements AutoCloseable {
      * @param filter a classic BPF program that selects the frames to receive; empty for all
      */
     public static KernelSocket forFrames(byte[] address, byte[] filter) {
-        var socket = new KernelSocket(AF_PACKET, 0);
+        return new KernelSocket(AF_PACKET, 0).bound(address, filter, "binding a packet socket");
+    }
+
+    private KernelSocket bound(byte[] address, byte[] filter, String attempt) {
         try {
             if (filter.length > 0) {
-                socket.attach(filter);
+                attach(filter);
             }
-            check(Libc.BIND.call(socket.descriptor, address, address.length), "binding a packet socket");
-            return socket;
+            check(Libc.BIND.call(descriptor, address, address.length), attempt);
+            return this;
         } catch (KernelCallFailed e) {
-            socket.close();
+            close();
             throw e;
         }
     }
@@ -103,6 +128,16 @@ public final class KernelSocket implements AutoCloseable {
             }
         }
         return frames;
+    }
+
+    /** Reads an option whose buffer also holds the request. */
+    byte[] option(int level, int name, byte[] request) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment value = arena.allocateFrom(ValueLayout.JAVA_BYTE, request);
+            MemorySegment length = arena.allocateFrom(ValueLayout.JAVA_INT, request.length);
+            check(Libc.GETSOCKOPT.call(descriptor, level, name, value, length), "reading a socket option");
+            return value.toArray(ValueLayout.JAVA_BYTE);
+        }
     }
 
     /** Also returns after a signal or a socket error, which the next read reports. */

@@ -10,7 +10,7 @@ import java.util.function.Function;
 
 /** A network interface as the kernel reported it; see rtnetlink(7). The methods read the current state. Thread-safe. */
 public record NetworkDevice(int index, boolean isUp, int mtuBytes, String mac) {
-    /** The interval at which the components check their part of the host's state. */
+    /** The interval at which the components check the state that {@link NetworkEvents} does not cover. */
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
     private static final NetlinkQuery LINKS = new NetlinkQuery(NetlinkQuery.ROUTE, 18, 16);

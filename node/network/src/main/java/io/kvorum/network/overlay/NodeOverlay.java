@@ -121,13 +121,18 @@ public final class NodeOverlay implements AutoCloseable {
         task.start();
     }
 
+    /** Restores whatever was removed from the host, in the background. */
+    public void verify() {
+        changes.wake();
+    }
+
     /** Signals that nodes may have been added, removed or changed. */
     void look() {
         changes.signal();
     }
 
     private void syncOnChange() throws InterruptedException {
-        boolean isChanged = changes.await(task, NetworkDevice.CHECK_INTERVAL);
+        boolean isChanged = changes.await(task, RENEWAL);
         if (needsRenewal()) {
             links = null;
         } else if (!isChanged) {
