@@ -140,12 +140,12 @@ public final class KernelSocket implements AutoCloseable {
         }
     }
 
-    /** Also returns after a signal or a socket error, which the next read reports. */
-    public void awaitReadable(long timeoutMillis) {
+    /** Returns false after the timeout or a signal. A socket error counts as readable, and the next read reports it. */
+    public boolean awaitReadable(long timeoutMillis) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment request = arena.allocateFrom(ValueLayout.JAVA_INT, descriptor, 0); // struct pollfd
             request.set(ValueLayout.JAVA_SHORT, Integer.BYTES, POLLIN);
-            Libc.POLL.call(request, 1, (int) timeoutMillis);
+            return Libc.POLL.call(request, 1, (int) timeoutMillis).value() > 0;
         }
     }
 

@@ -16,6 +16,9 @@ public final class NetworkEvents implements AutoCloseable {
     private static final int RTM_NEWNEIGH = 28;
     private static final Duration RESYNC = Duration.ofSeconds(30);
 
+    /** An interrupt does not end the system call. */
+    private static final Duration LONGEST_POLL = Duration.ofSeconds(5);
+
     /** Lets a program finish a series of changes, and limits the rate of calls. */
     private static final Duration DELAY = Duration.ofSeconds(1);
 
@@ -41,14 +44,20 @@ public final class NetworkEvents implements AutoCloseable {
         try (KernelSocket socket = KernelSocket.forNotifications(GROUPS, withoutNeighborUpdates())) {
             listener.run();
             task.progressed();
-            task.idle(() -> {
-                socket.awaitReadable(RESYNC.toMillis());
-                return true;
-            });
+            var _ = task.idle(() -> awaitNotification(socket));
         } catch (KernelCallFailed failure) {
             listener.run(); // The retries replace the events.
             throw failure;
         }
+    }
+
+    private static boolean awaitNotification(KernelSocket socket) {
+        for (long left = RESYNC.dividedBy(LONGEST_POLL); left > 0 && !Thread.interrupted(); left--) {
+            if (socket.awaitReadable(LONGEST_POLL.toMillis())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns a classic BPF program that drops the notifications that ordinary ARP traffic causes. */
@@ -64,7 +73,6 @@ public final class NetworkEvents implements AutoCloseable {
         return program.array();
     }
 
-    /** The thread ends with its current wait. */
     @Override
     public void close() {
         task.cancel();
