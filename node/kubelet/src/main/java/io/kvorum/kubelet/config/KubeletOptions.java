@@ -59,7 +59,8 @@ public final class KubeletOptions {
             .field("nodeStatusUpdateFrequency")
             .defaultValue("2s")
             .checked()
-            .help("Interval at which a Ready node checks its status and reports changes");
+            .help(
+                    "Interval at which a Ready node checks its status and reports changes; capacity and the runtime's conditions are read at most every 10s");
     public static final KubeletOption<Duration> NODE_STATUS_REPORT_FREQUENCY = flag(
                     "node-status-report-frequency", KubeletType.INTERVAL)
             .fieldOnly("nodeStatusReportFrequency")
