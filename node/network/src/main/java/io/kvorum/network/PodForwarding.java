@@ -45,8 +45,8 @@ public final class PodForwarding implements AutoCloseable {
     private boolean isMasqueradingSet;
     private int firewallGeneration;
 
-    /** The layout of the legacy table when it was last found complete. */
-    private Optional<String> legacyLayout = Optional.empty();
+    /** The fingerprint of the legacy table when it was last found complete. */
+    private Optional<String> legacyFingerprint = Optional.empty();
 
     private long nextPollNanos = System.nanoTime();
     private volatile String overlayRules = "";
@@ -121,13 +121,14 @@ public final class PodForwarding implements AutoCloseable {
     private void checkFirewall(boolean isPollDue) {
         int generation = RuleCounter.generation();
         boolean checksLegacy = isPollDue && firewall.hasLegacyTables();
-        Optional<String> layout = checksLegacy ? LegacyFilterTable.layout(family) : Optional.empty();
-        if (generation != firewallGeneration || (checksLegacy && (layout.isEmpty() || !layout.equals(legacyLayout)))) {
-            legacyLayout = Optional.empty();
+        Optional<String> fingerprint = checksLegacy ? LegacyFilterTable.fingerprint(family) : Optional.empty();
+        if (generation != firewallGeneration
+                || (checksLegacy && (fingerprint.isEmpty() || !fingerprint.equals(legacyFingerprint)))) {
+            legacyFingerprint = Optional.empty();
             boolean isRestored = firewall.ensure();
             firewallGeneration = generation;
-            // A second flush would bring back the layout from before the repair.
-            legacyLayout = isRestored ? Optional.empty() : layout;
+            // A second flush would bring back the fingerprint from before the repair.
+            legacyFingerprint = isRestored ? Optional.empty() : fingerprint;
         }
     }
 

@@ -22,8 +22,11 @@ class KernelChangesTest {
     }
 
     @Test
-    void theLegacyLayoutChangesOnlyWithTheRules() {
-        assertThat(inNamespace("legacy")).contains("same true", "flushed false");
+    void theLegacyTableChangesWithItsRulesButNotWithTheirCounters() {
+        assertThat(inNamespace("legacy").lines())
+                .contains(
+                        "IPV4 counters false, rule true, policy true, flush true",
+                        "IPV6 counters false, rule true, policy true, flush true");
     }
 
     private static String inNamespace(String scenario) {
@@ -45,7 +48,8 @@ class KernelChangesTest {
         if (args[0].equals("events")) {
             removeParts();
         } else {
-            flushLegacyTable();
+            changeLegacyTable(IpFamily.IPV4);
+            changeLegacyTable(IpFamily.IPV6);
         }
     }
 
@@ -72,14 +76,25 @@ class KernelChangesTest {
         }
     }
 
-    private static void flushLegacyTable() {
-        run("iptables-legacy -w -A FORWARD -j ACCEPT");
-        String layout = LegacyFilterTable.layout(IpFamily.IPV4).orElseThrow();
-        System.out.println(
-                "same " + layout.equals(LegacyFilterTable.layout(IpFamily.IPV4).orElseThrow()));
-        run("iptables-legacy -w -F");
-        System.out.println("flushed "
-                + layout.equals(LegacyFilterTable.layout(IpFamily.IPV4).orElseThrow()));
+    private static void changeLegacyTable(IpFamily family) {
+        iptables(family, "-A FORWARD -j ACCEPT -c 7 700");
+        System.out.printf(
+                "%s counters %s, rule %s, policy %s, flush %s%n",
+                family.name(),
+                changes(family, "-Z"),
+                changes(family, "-R FORWARD 1 -j DROP"),
+                changes(family, "-P FORWARD DROP"),
+                changes(family, "-F"));
+    }
+
+    private static boolean changes(IpFamily family, String arguments) {
+        String before = LegacyFilterTable.fingerprint(family).orElseThrow();
+        iptables(family, arguments);
+        return !before.equals(LegacyFilterTable.fingerprint(family).orElseThrow());
+    }
+
+    private static void iptables(IpFamily family, String arguments) {
+        run(family.select("iptables", "ip6tables") + "-legacy -w " + arguments);
     }
 
     private static void run(String command) {
