@@ -49,6 +49,7 @@ final class CertificatesInUse {
             if (!content.isEmpty()
                     && content.equals(checkedContent)
                     && Duration.between(checkedAt, now).abs().compareTo(RECHECK) < 0) {
+                SecretFile.rejectIfReadableByOthers(files.keyFile());
                 return false;
             }
             boolean isRenewed = renew(clock);

@@ -138,6 +138,18 @@ final class RenewalTest {
     }
 
     @Test
+    void aKeyThatBecomesReadableByOthersFailsTheNextCheck() throws IOException {
+        ServerCertificates certificates = ServerCertificates.open(directory, clock);
+        certificates.admin();
+        assertThat(certificates.renewDue()).isEmpty();
+
+        Files.setPosixFilePermissions(
+                directory.resolve("client-admin.key"), PosixFilePermissions.fromString("rw-r--r--"));
+
+        assertThatThrownBy(certificates::renewDue).hasMessageContaining("readable by other users");
+    }
+
+    @Test
     void certificateIssuedWhileTheClockWasAheadIsReissued() {
         ServerCertificates certificates = ServerCertificates.open(directory, clock);
         now = BIRTH.plus(Duration.ofDays(900));
