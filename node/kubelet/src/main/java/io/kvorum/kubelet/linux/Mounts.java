@@ -1,5 +1,8 @@
 package io.kvorum.kubelet.linux;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -41,5 +44,13 @@ public interface Mounts {
     /** Returns true if this exact path is a mount point. */
     default boolean isMounted(Path target) {
         return below(target).stream().anyMatch(target::equals);
+    }
+
+    /** Like {@link #isMounted}, but usually without reading the mount table, which grows with the pods. */
+    default boolean isTmpfsMounted(Path target) throws IOException {
+        boolean isOnOwnDevice = Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)
+                && !Files.getAttribute(target, "unix:dev")
+                        .equals(Files.getAttribute(target.resolveSibling(""), "unix:dev"));
+        return isOnOwnDevice || isMounted(target);
     }
 }

@@ -24,7 +24,6 @@ import io.kvorum.kubelet.meter.VolumeMeters;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -329,7 +328,7 @@ public final class PodVolumes {
      * version wrote to the disk; those files are kept up to date and are removed when the pod restarts.
      */
     private boolean holdInMemory(Path place, Stage stage, Optional<Long> group) throws IOException {
-        if (isOnOwnDevice(place) || mounts.isMounted(place)) {
+        if (mounts.isTmpfsMounted(place)) {
             return true;
         }
         if (stage == Stage.RUNS && hasFiles(place)) {
@@ -339,13 +338,6 @@ public final class PodVolumes {
         Files.createDirectories(place);
         mounts.mountTmpfs(place, new Tmpfs(0, EmptyDirs.mode(group) | EmptyDirs.STICKY, group, false));
         return true;
-    }
-
-    /** Recognizes a mounted tmpfs without reading the mount table, which grows with the pods. */
-    private static boolean isOnOwnDevice(Path place) throws IOException {
-        return Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)
-                && !Files.getAttribute(place, "unix:dev")
-                        .equals(Files.getAttribute(place.resolveSibling(""), "unix:dev"));
     }
 
     private Path staging(Pod pod) {
