@@ -231,10 +231,10 @@ final class PodRuntime implements AutoCloseable {
     }
 
     private void syncStaticPods() {
-        if (manifestChanges.isScanDue() || staticPodsKnown.getCount() > 0) {
+        manifestChanges.scanIfDue(() -> {
             config.staticPodPaths().forEach(manifestChanges::watch);
-            staticPods.scan();
-        }
+            return staticPods.scan();
+        });
         staticPodsKnown.countDown();
         if (podsCurrent.getCount() == 0) {
             staticPods.mirror(pods());

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,7 +72,7 @@ public final class PluginRegistry implements AutoCloseable {
             .uninterruptible()
             .build(this::check);
     private final DirectoryChanges changes = new DirectoryChanges(System::nanoTime);
-    private SortedMap<Path, String> sockets = new TreeMap<>();
+    private final SortedMap<Path, String> sockets = new TreeMap<>();
     private String toldNode = "";
 
     /** @param nodeUid the UID of the most recently registered Node; empty before registration */
@@ -87,16 +88,13 @@ public final class PluginRegistry implements AutoCloseable {
     }
 
     private void check() {
-        if (changes.isScanDue()) {
-            look();
-        } else {
-            reconcile();
-        }
+        changes.scanIfDue(this::findSockets);
+        reconcile();
     }
 
     /** Reconciles the registered drivers with the existing sockets. */
     void look() {
-        sockets = findSockets();
+        findSockets();
         reconcile();
     }
 
@@ -122,21 +120,23 @@ public final class PluginRegistry implements AutoCloseable {
         });
     }
 
-    private SortedMap<Path, String> findSockets() {
-        SortedMap<Path, String> found = new TreeMap<>();
+    /** Returns false if an I/O error left the result incomplete. */
+    private boolean findSockets() {
+        sockets.clear();
         changes.watch(directory);
         try (Stream<Path> files = Files.walk(directory, DEEPEST)) {
             files.forEach(file -> {
                 if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
                     changes.watch(file);
                 } else if (!file.getFileName().toString().startsWith(".")) {
-                    fileOf(file).ifPresent(id -> found.put(file, id));
+                    fileOf(file).ifPresent(id -> sockets.put(file, id));
                 }
             });
+            return true;
         } catch (IOException | UncheckedIOException unreadable) {
             LOG.atDebug().addKeyValue("why", unreadable.toString()).log("failed to list the plugin sockets");
+            return false;
         }
-        return found;
     }
 
     /** Empty if the path is not a socket. */
@@ -146,8 +146,10 @@ public final class PluginRegistry implements AutoCloseable {
             return Boolean.TRUE.equals(facts.get("isOther"))
                     ? Optional.of(facts.get("ino") + " of " + facts.get("ctime"))
                     : Optional.empty();
-        } catch (IOException gone) {
+        } catch (NoSuchFileException gone) {
             return Optional.empty();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
     }
 

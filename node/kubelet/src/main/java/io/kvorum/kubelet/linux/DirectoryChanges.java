@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +30,30 @@ public final class DirectoryChanges implements AutoCloseable {
         this.rescanNanos = nanoTime.getAsLong();
     }
 
-    /** Returns true if the caller must scan now. The scan must {@link #watch} each directory before it lists it. */
-    public synchronized boolean isScanDue() {
+    /**
+     * Runs the scan if a directory may have changed, or if the last scan failed.
+     *
+     * @param scan must {@link #watch} each directory before it lists it; returns false if its result is incomplete
+     */
+    public void scanIfDue(BooleanSupplier scan) {
+        if (!isScanDue()) {
+            return;
+        }
+        boolean isComplete = false;
+        try {
+            isComplete = scan.getAsBoolean();
+        } finally {
+            if (!isComplete) {
+                makeScanDue();
+            }
+        }
+    }
+
+    private synchronized void makeScanDue() {
+        rescanNanos = nanoTime.getAsLong();
+    }
+
+    synchronized boolean isScanDue() {
         long now = nanoTime.getAsLong();
         boolean isDue = takeEvents() || now - rescanNanos >= 0;
         if (isDue) {
@@ -42,7 +65,7 @@ public final class DirectoryChanges implements AutoCloseable {
     /** If the path is no directory, or the host's inotify limit is reached, the next scan is due at once. */
     public synchronized void watch(Path directory) {
         if (isClosed || !Files.isDirectory(directory) || !register(directory)) {
-            rescanNanos = nanoTime.getAsLong();
+            makeScanDue();
         }
     }
 

@@ -43,6 +43,7 @@ public final class StaticPods implements PodStatusSink {
     private final Map<String, Pod> pods = new ConcurrentHashMap<>();
 
     private String complaint = "";
+    private boolean isScanComplete;
 
     /** {@code sink} receives the statuses of mirror pods and of all pods that are not static. */
     public StaticPods(
@@ -60,8 +61,9 @@ public final class StaticPods implements PodStatusSink {
         return StaticPod.isMirror(pod);
     }
 
-    /** Starts the pods of new manifests and terminates those of removed ones. */
-    public void scan() {
+    /** Starts the pods of new manifests and terminates those of removed ones. Returns false after an I/O error. */
+    public boolean scan() {
+        isScanComplete = true;
         Map<String, Pod> wanted = read();
         wanted.forEach((uid, pod) -> {
             if (pods.putIfAbsent(uid, pod) == null) {
@@ -74,6 +76,7 @@ public final class StaticPods implements PodStatusSink {
                     pods.remove(gone.getMetadata().getUid());
                     runner.delete().accept(gone);
                 });
+        return isScanComplete;
     }
 
     /** Returns the pods by UID. Of two manifests for one pod, the first applies. */
@@ -87,6 +90,7 @@ public final class StaticPods implements PodStatusSink {
                         .filter(pod -> names.add(ObjectKey.of(pod)))
                         .forEach(pod -> found.put(pod.getMetadata().getUid(), pod));
             } catch (IOException failure) {
+                isScanComplete = false;
                 complain(path, failure);
                 pods.forEach(found::putIfAbsent); // An unreadable file does not count as removed.
             }
@@ -116,6 +120,7 @@ public final class StaticPods implements PodStatusSink {
             Pod written = api.client().getKubernetesSerialization().unmarshal(text, Pod.class);
             return Optional.of(StaticPod.of(written, file.getFileName().toString(), text, nodeName, clock.instant()));
         } catch (IOException | RuntimeException failure) {
+            isScanComplete &= !(failure instanceof IOException);
             complain(file, failure);
             return Optional.empty();
         }

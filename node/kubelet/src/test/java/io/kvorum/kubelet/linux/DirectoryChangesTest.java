@@ -2,6 +2,7 @@ package io.kvorum.kubelet.linux;
 
 import static io.kvorum.kubelet.TaskFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +48,27 @@ class DirectoryChangesTest {
         assertThat(changes.isScanDue()).isTrue();
         changes.watch(directory.resolve("missing"));
         changes.watch(directory);
+
+        assertThat(changes.isScanDue()).isTrue();
+    }
+
+    @Test
+    void aScanIsRepeatedUntilItIsComplete() {
+        var scans = new AtomicLong();
+
+        for (int i = 0; i < 5; i++) {
+            changes.scanIfDue(() -> scans.incrementAndGet() == 3);
+        }
+
+        assertThat(scans).hasValue(3);
+    }
+
+    @Test
+    void aScanThatThrowsIsRepeated() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> changes.scanIfDue(() -> {
+                    throw new IllegalStateException();
+                }));
 
         assertThat(changes.isScanDue()).isTrue();
     }
