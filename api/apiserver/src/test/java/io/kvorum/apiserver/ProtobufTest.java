@@ -2,6 +2,7 @@ package io.kvorum.apiserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.apimachinery.codec.MetadataOnly;
 import io.kvorum.apimachinery.protobuf.ProtobufCodec;
 import java.io.DataInputStream;
 import java.io.InputStream;
@@ -191,6 +192,26 @@ class ProtobufTest {
             assertThat(next(frames)).contains("BOOKMARK", "k8s.io/initial-events-end");
             server.admin().delete(CONFIG_MAPS + "/watched");
             assertThat(next(frames)).contains("DELETED", "watched");
+        }
+    }
+
+    @Test
+    void partialMetadataEqualsTheMetadataOfTheObject() throws Exception {
+        server.admin().bytes("POST", CONFIG_MAPS, CODEC.encode(configMap("partial", "1")), GO_CLIENT);
+        ObjectNode whole = CODEC.decode(get(CONFIG_MAPS + "/partial").body());
+        String path = CONFIG_MAPS + "?fieldSelector=metadata.name%3Dpartial";
+        String accept = PROTOBUF + ";g=meta.k8s.io;v=v1;as=PartialObjectMetadata";
+
+        byte[] list = server.admin()
+                .bytes("GET", path, NOTHING, "Accept", accept + "List")
+                .body();
+        assertThat(CODEC.decode(list).at("/items/0/metadata")).isEqualTo(whole.get("metadata"));
+
+        try (InputStream watch = server.admin().stream(path + "&watch=1&timeoutSeconds=20", "Accept", accept)
+                .body()) {
+            String frame = next(new DataInputStream(watch));
+            byte[] object = frame.substring(frame.indexOf("k8s\0")).getBytes(StandardCharsets.ISO_8859_1);
+            assertThat(CODEC.decode(object)).isEqualTo(MetadataOnly.of(whole, "v1"));
         }
     }
 

@@ -2,7 +2,6 @@ package io.kvorum.registry;
 
 import io.kvorum.apimachinery.apply.FieldManager;
 import io.kvorum.apimachinery.apply.FieldOwnership;
-import io.kvorum.apimachinery.protobuf.ProtobufCodec;
 import io.kvorum.apimachinery.selector.Selection;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersionResource;
@@ -214,8 +213,7 @@ public final class Registry implements AutoCloseable {
 
     /** Returns the served object as a protobuf message without an envelope. Readers of a cached revision share one. */
     public Bytes protobuf(ObjectFormat format, StoredObject object) {
-        Supplier<Bytes> encoder = () -> ProtobufCodec.builtIn()
-                .message(format.json(object), format.type().schema());
+        Supplier<Bytes> encoder = () -> format.protobuf(object);
         return format.isServedAsStored(object) ? cache.protobuf(object, encoder) : encoder.get();
     }
 

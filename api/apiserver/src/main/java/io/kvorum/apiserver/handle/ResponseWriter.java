@@ -30,7 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Writes objects and lists in the format that the client accepts, reusing the stored bytes where possible. Thread-safe. */
 final class ResponseWriter {
-    private static final String METADATA_SCHEMA = "io.k8s.apimachinery.pkg.apis.meta.v1.PartialObjectMetadata";
+
     private static final int MAX_NAMED = 5;
 
     private final Registry registry;
@@ -151,7 +151,12 @@ final class ResponseWriter {
     private void objects(ResourceRequest call, List<StoredObject> stored, ObjectNode metadata) throws IOException {
         ObjectFormat format = registry.format(call.type());
         NegotiatedFormat accepted = call.accepted();
-        if (isOfMetadata(accepted)) {
+        if (accepted.representation() == Representation.METADATA_LIST && accepted.encoding() == Encoding.PROTOBUF) {
+            new ListResponse(call, false)
+                    .protobuf(
+                            MetadataOnly.listOf(List.of(), metadata, accepted.metaVersion()),
+                            MappedList.of(stored, format::protobufMetadata));
+        } else if (isOfMetadata(accepted)) {
             trees(call, MappedList.of(stored, format::metadata), metadata);
         } else if (goesAsStored(call, accepted)) {
             List<StoredObject> items = format.converted(stored);
@@ -178,7 +183,7 @@ final class ResponseWriter {
             case METADATA, METADATA_LIST ->
                 response.send(
                         MetadataOnly.listOf(List.of(), metadata, version),
-                        METADATA_SCHEMA,
+                        ObjectFormat.METADATA_SCHEMA,
                         MappedList.of(items, item -> MetadataOnly.of(item, version)));
             case TABLE -> {
                 IncludeObject include = include(call);

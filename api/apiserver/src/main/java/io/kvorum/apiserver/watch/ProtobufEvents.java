@@ -54,15 +54,14 @@ final class ProtobufEvents implements EventWriter {
         byte[] enveloped = switch (encoding) {
             // Initial events share their messages with lists. A change keeps its whole frame instead.
             case EventEncoding.Plain _ ->
-                format.inEnvelope(
-                        event.isShared()
-                                ? codec.message(
-                                        format.json(object), format.type().schema())
-                                : registry.protobuf(format, object));
+                format.inEnvelope(event.isShared() ? format.protobuf(object) : registry.protobuf(format, object));
             case EventEncoding.Transformed transformed ->
-                codec.encode(transformed
-                        .form()
-                        .of(encoding.isOfMetadata() ? format.metadata(object) : format.tree(object), false));
+                transformed.isOfMetadata()
+                        ? ProtobufCodec.wrap(
+                                "meta.k8s.io/" + transformed.metadataVersion(),
+                                "PartialObjectMetadata",
+                                format.protobufMetadata(object))
+                        : codec.encode(transformed.form().of(format.tree(object), false));
         };
         return Bytes.wrap(ProtobufCodec.frame(event.type().name(), enveloped));
     }

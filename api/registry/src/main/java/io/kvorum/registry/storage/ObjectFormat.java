@@ -35,6 +35,8 @@ import tools.jackson.databind.node.ObjectNode;
  * </pre>
  */
 public final class ObjectFormat {
+    public static final String METADATA_SCHEMA = "io.k8s.apimachinery.pkg.apis.meta.v1.PartialObjectMetadata";
+
     private static final JsonMapper JSON = new JsonMapper();
 
     private static final byte[] ITEM_HEAD = "{\"metadata\":{".getBytes(StandardCharsets.US_ASCII);
@@ -237,6 +239,19 @@ public final class ObjectFormat {
             tree.remove("apiVersion");
             out.write(JSON.writeValueAsBytes(tree));
         }
+    }
+
+    /** Encodes the served object as a protobuf message without an envelope. */
+    public Bytes protobuf(StoredObject object) {
+        return ProtobufCodec.builtIn().message(json(object), type.schema());
+    }
+
+    /** Encodes the object as the protobuf message of a PartialObjectMetadata, which is the same in all versions. */
+    public Bytes protobufMetadata(StoredObject object) {
+        Bytes json = partialMetadata(object, "v1");
+        return json == null
+                ? ProtobufCodec.builtIn().message(metadata(object).retain("metadata"), METADATA_SCHEMA)
+                : ProtobufCodec.builtIn().message(json.toByteArray(), METADATA_SCHEMA);
     }
 
     /** Returns the served object's protobuf message in its envelope. */
