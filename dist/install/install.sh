@@ -21,10 +21,16 @@
 #   INSTALL_K3S_SYMLINK         skip, or force to replace commands named kubectl, crictl, ctr, etcdctl
 #   INSTALL_K3S_SKIP_ENABLE, INSTALL_K3S_SKIP_START, INSTALL_K3S_FORCE_RESTART   true or false; SKIP_ENABLE implies
 #                               SKIP_START
+#
+# If /etc/rancher/k3s/release-key.pem exists, a download must have a signature of that public key. The script of a
+# signed release creates this file unless it exists.
 set -e
 set -o noglob
 
 DEFAULT_RELEASES=@RELEASES@
+# The public key of a signed release, in base64.
+RELEASE_KEY=
+key_file=/etc/rancher/k3s/release-key.pem
 
 line_break='
 '
@@ -319,6 +325,38 @@ download() { # ADDRESS FILE
 
 has_checksum() { [ "$(as_root sha256sum "$1" 2>/dev/null | cut -d' ' -f1)" = "$wanted" ]; }
 
+# An empty file or a broken link counts too, so that a damaged key does not disable the verification.
+has_release_key() { as_root sh -c '[ -e "$0" ] || [ -L "$0" ]' "$key_file"; }
+
+# Later runs and upgrade Plans use the stored key, whatever the download location offers then.
+store_release_key() {
+  if [ -z "$RELEASE_KEY" ] || has_release_key; then return; fi
+  as_root mkdir -p "${key_file%/*}"
+  echo "$RELEASE_KEY" | base64 -d | write_file 644 "$key_file.unsynced"
+  sync
+  as_root mv "$key_file.unsynced" "$key_file"
+  info "stored the release's public key in $key_file"
+}
+
+verify_checksums() {
+  has_release_key || return 0
+  command -v openssl >/dev/null 2>&1 || fatal "openssl is needed to verify the release with $key_file; install it, then run this again"
+  signature=$bin/.k3s.new.sig
+  fetch "$releases/download/$version/sha256sum-$arch.txt.sig" | write_file 600 "$signature"
+  # The signed file ends with one line break.
+  if printf '%s\n' "$sums" | as_root openssl dgst -sha256 -verify "$key_file" -signature "$signature" >/dev/null 2>&1; then
+    as_root rm -f "$signature"
+  else
+    as_root rm -f "$signature"
+    fatal "$version has no valid signature of the key in $key_file; check the release's origin and that file"
+  fi
+  # The tarball's name ties the signature to a version.
+  case $sums in
+    *"  kvorum-$(printf '%s' "$version" | sed 's/%2[Bb]/+/')-linux-$arch.tar.gz"*) info "verified the signature of $version" ;;
+    *) fatal "the signed checksums belong to another version than $version" ;;
+  esac
+}
+
 install_program() {
   if [ "${INSTALL_K3S_SKIP_DOWNLOAD:-}" = true ] || [ "${INSTALL_K3S_SKIP_DOWNLOAD:-}" = binary ] ||
     [ "${INSTALL_K3S_BIN_DIR_READ_ONLY:-}" = true ]; then
@@ -334,7 +372,8 @@ install_program() {
   fi
   info "installing version $version"
   sums=$(fetch "$releases/download/$version/sha256sum-$arch.txt")
-  wanted=$(echo "$sums" | awk -v name="k3s$suffix" '$2 == name || $2 == "*" name { print $1 }')
+  verify_checksums
+  wanted=$(printf '%s\n' "$sums" | awk -v name="k3s$suffix" '$2 == name || $2 == "*" name { print $1 }')
   [ -n "$wanted" ] || fatal "the checksum file of $version has no entry for k3s$suffix"
   case $wanted in *[!0-9a-f]*) fatal "the checksum file of $version is damaged" ;; esac
   # Avoid /tmp, which may be small or in memory. An upgrade Plan uses the same name, so either can resume the download of the other.
@@ -544,6 +583,7 @@ decide_architecture
 decide_command "$@"
 decide_places
 check_host
+store_release_key
 install_program
 link_tools
 write_environment

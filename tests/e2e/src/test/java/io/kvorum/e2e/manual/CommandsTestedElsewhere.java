@@ -22,6 +22,7 @@ final class CommandsTestedElsewhere {
                 "./dev bench ha",
                 "./dev build",
                 "./dev release --arch arm64",
+"./dev release --sign private.pem",
                 "./dev test -pl :mvcc",
                 "./dev vm")) {
             reasons.put(command, suite);

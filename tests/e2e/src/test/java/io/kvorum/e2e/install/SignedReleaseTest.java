@@ -1,0 +1,103 @@
+package io.kvorum.e2e.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.e2e.fixture.ImageScript;
+import io.kvorum.e2e.fixture.Lab;
+import io.kvorum.e2e.fixture.Shell;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests dist/sign and the install script's verification, with fake binaries. The first version is signed and installed. */
+final class SignedReleaseTest {
+    private static final String FUNCTIONS = """
+            cd "$0"
+            new_key() { openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out "$1"; }
+            publish() (
+              mkdir -p releases/channels "releases/download/$1"
+              sed "s|/etc/rancher/k3s|$PWD/etc|" "$DIST/install/install.sh" >releases/install.sh
+              echo "$1" >releases/channels/stable
+              cd "releases/download/$1"
+              echo "${2:-$1}" | tee k3s >"kvorum-$1-linux-amd64.tar.gz"
+              sha256sum k3s kvorum-* >sha256sum-amd64.txt
+            )
+            sign() { "$DIST/sign" "$1" releases; }
+            """;
+    private static final String INSTALL = "dash releases/install.sh";
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void installTheFirstVersion() throws IOException {
+        ImageScript.write(directory.resolve("path/sync"), "#!/bin/sh\n");
+        ImageScript.write(directory.resolve("path/systemctl"), "#!/bin/sh\n");
+        ImageScript.write(directory.resolve("path/uname"), "#!/bin/sh\necho x86_64\n");
+        ImageScript.write(directory.resolve("path/id"), "#!/bin/sh\necho 0\n");
+        run("mkdir bin units; new_key key; publish v1; sign key; " + INSTALL).expectSuccess();
+    }
+
+    private Shell.Outcome run(String commands) {
+        return new Shell()
+                .with("PATH", directory.resolve("path") + ":" + System.getenv("PATH"))
+                .with("DIST", Lab.repository().resolve("dist").toString())
+                .with("GITHUB_URL", directory.resolve("releases").toString())
+                .with("INSTALL_K3S_BIN_DIR", directory.resolve("bin").toString())
+                .with("INSTALL_K3S_SYSTEMD_DIR", directory.resolve("units").toString())
+                .with("INSTALL_K3S_SYMLINK", "skip")
+                .with("INSTALL_K3S_SKIP_START", "true")
+                .run(Duration.ofMinutes(1), List.of("sh", "-ec", FUNCTIONS + commands, directory.toString()));
+    }
+
+    @Test
+    void aVersionWithTheSameKeyIsInstalled() {
+        assertThat(run("publish v2; sign key; " + INSTALL).expectSuccess()).contains("verified the signature of v2");
+
+        assertThat(directory.resolve("bin/k3s")).hasContent("v2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "publish v2",
+        "publish v2; new_key other; sign other",
+        "publish v2; sign key; publish v2 changed",
+        "publish v2; sign key; : >releases/download/v2/sha256sum-amd64.txt.sig",
+        "publish v2; sign key; : >etc/release-key.pem",
+        "publish v2; ln -sf missing etc/release-key.pem"})
+    void aVersionWithoutAValidSignatureChangesNothing(String commands) {
+        run(commands).expectSuccess();
+
+        assertThat(run(INSTALL).expectFailure()).contains("v2 has no valid signature");
+
+        assertThat(directory.resolve("bin/k3s")).hasContent("v1");
+        assertThat(directory.resolve("bin")).isDirectoryNotContaining("glob:**/.k3s.new*");
+    }
+
+    @Test
+    void aSignedVersionIsRejectedUnderAnotherName() {
+        run("publish v0; sign key; mv releases/download/v0 releases/download/v2").expectSuccess();
+
+        assertThat(run("INSTALL_K3S_VERSION=v2 " + INSTALL).expectFailure()).contains("another version than v2");
+    }
+
+    @Test
+    void theKeyCanBeReplacedByAnRsaKey() {
+        run("openssl genpkey -algorithm RSA -out next; publish v2; sign next; cp releases/release-key.pem etc/; " + INSTALL).expectSuccess();
+
+        assertThat(directory.resolve("bin/k3s")).hasContent("v2");
+    }
+
+    @Test
+    void anUnusableKeySignsNothing() {
+        assertThat(run("publish v2; sign etc/release-key.pem").expectFailure()).contains("private EC or RSA key");
+
+        assertThat(directory.resolve("releases/download/v2")).isDirectoryNotContaining("glob:**.sig");
+    }
+}
