@@ -37,7 +37,7 @@
     <dependency>
       <groupId>io.kvorum</groupId>
       <artifactId>kvorum-testkit</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>1.0.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

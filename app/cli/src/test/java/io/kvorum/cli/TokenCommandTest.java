@@ -47,7 +47,7 @@ final class TokenCommandTest {
     void helpAndVersionOptionsMatchK3s() {
         assertThat(said("help", "etcd-snapshot")).contains("prune");
         assertThat(said("-v")).isEqualTo(said("--version")).contains(" version v");
-        assertThat(VersionLine.firstLine("k3s", new Version("v1.36.0+kvorum7.1a2b3c4d", "1a2b3c4d5e6f")))
+        assertThat(VersionLine.firstLine("k3s", new Version("1.0.0", "v1.36.0+kvorum7.1a2b3c4d", "1a2b3c4d5e6f")))
                 .isEqualTo("k3s version v1.36.0+kvorum7.1a2b3c4d (1a2b3c4d)");
     }
 }

@@ -8,10 +8,11 @@ import java.util.Properties;
 /**
  * The version of this build, which {@code dist/version} computes and the distribution stores on its class path.
  *
+ * @param release the version of the Maven artifacts, such as {@code 1.0.0}
  * @param kubernetes such as {@code v1.36.0+kvorum1204.1a2b3c4d}: Kubernetes version, build number and commit
  * @param commit the full hash
  */
-public record Version(String kubernetes, String commit) {
+public record Version(String release, String kubernetes, String commit) {
     public static final Version CURRENT = read();
 
     private static final int SHORT_COMMIT_LENGTH = 8;
@@ -30,6 +31,6 @@ public record Version(String kubernetes, String commit) {
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot read the version of this build", failure);
         }
-        return new Version(values.getProperty("version", "v1.36.0+kvorum0"), values.getProperty("commit", "unknown"));
+        return new Version(values.getProperty("release", "unknown"), values.getProperty("version", "v1.36.0+kvorum0"), values.getProperty("commit", "unknown"));
     }
 }
