@@ -13,8 +13,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Receives a site's notifications on the lab network. Thread-safe. */
-final class Receiver implements AutoCloseable {
-    record Notification(Instant received, String event, JsonNode problems) {
+public final class Receiver implements AutoCloseable {
+    public record Notification(Instant received, String event, JsonNode problems) {
         boolean reportsFailure() {
             return event.equals("outage") || !problems.isEmpty();
         }
@@ -23,7 +23,7 @@ final class Receiver implements AutoCloseable {
     private final List<Notification> notifications = new CopyOnWriteArrayList<>();
     private final HttpServer server;
 
-    Receiver(Lab lab) throws IOException {
+    public Receiver(Lab lab) throws IOException {
         server = HttpServer.create(new InetSocketAddress(lab.testerAddress(), 0), 0, "/", this::receive);
         // A sender can lose power in the middle of a request.
         server.setExecutor(Thread::startVirtualThread);
@@ -44,12 +44,14 @@ final class Receiver implements AutoCloseable {
     }
 
     String flag() {
-        return "--notify-url=http://%s:%d/"
+        return "--notify-url=" + url(); }
+
+public String url() { return "http://%s:%d/"
                 .formatted(
                         server.getAddress().getHostString(), server.getAddress().getPort());
     }
 
-    List<Notification> notifications() {
+    public List<Notification> notifications() {
         return List.copyOf(notifications);
     }
 
