@@ -36,6 +36,8 @@ final class Site {
     private final Lab lab;
     private final ServerCluster cluster;
     private final Set<String> running = new TreeSet<>(HOSTS);
+/** The hosts that are not a witness. */
+private List<String> servers = HOSTS;
 
     Site(Lab lab) {
         assumeTrue(Distribution.hasTraefik(), "the image of Traefik needs micromamba and amd64");
@@ -71,7 +73,16 @@ final class Site {
         cluster.form(HOSTS);
     }
 
-    /** Creates the application's pods on the first server before it has {@code --edge-failover}. */
+    /** Starts two servers, and a witness on the third host. */
+void startWithWitness() {
+ servers = others("h3");
+ cluster.addFlag(EDGE_FAILOVER);
+ cluster.form(servers);
+ cluster.start("h3", List.of("--witness", "--server", lab.url("h1"), "--token", cluster.token("h1")));
+ Await.until("three voting members", LIMIT, () -> cluster.voters("h1") == 3, () -> cluster.log("h3"));
+}
+
+/** Creates the application's pods on the first server before it has {@code --edge-failover}. */
     void startWithOlderPods() {
         cluster.form(List.of("h1"));
         deploy();
@@ -185,7 +196,12 @@ final class Site {
     /** Returns the first deviation from a site in which all servers and pods are ready and all targets respond. */
     Optional<String> missing() {
         List<Pod> pods = pods();
-        if (!pods.stream().map(Pod::workload).sorted().toList().equals(WORKLOADS)
+        List<String> expected = new ArrayList<>(WORKLOADS);
+if (!servers.equals(HOSTS)) {
+ expected.remove("traefik");
+ if (lab.exec("h1", LIMIT, Distribution.command("etcdctl", "endpoint", "health", "--cluster")).exitCode() != 0) { return Optional.of("an etcd member is unhealthy"); }
+}
+if (!pods.stream().map(Pod::workload).sorted().toList().equals(expected)
                 || !pods.stream().allMatch(Pod::isReady)) {
             return Optional.of("pods are missing or not ready: " + pods);
         }
@@ -193,7 +209,7 @@ final class Site {
         String urls = pods.stream()
                 .map(pod -> UrlHost.of(pod.address()) + (pod.workload().equals("traefik") ? ":8000" : ":80"))
                 .collect(Collectors.joining(" "));
-        for (String host : HOSTS) {
+        for (String host : servers) {
             if (cluster.tryKubectl(host, "get", "--raw", "/readyz").exitCode() != 0) {
                 return Optional.of("the server on " + host + " is not ready");
             }
