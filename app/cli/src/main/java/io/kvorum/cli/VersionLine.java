@@ -8,7 +8,8 @@ final class VersionLine implements IVersionProvider {
     public String[] getVersion() {
         return new String[] {
             firstLine(System.getenv().getOrDefault("KVORUM_NAME", "kvorum"), Version.CURRENT),
-            "java version " + Runtime.version().toString(), "Kvorum release " + Version.CURRENT.release()
+            "java version " + Runtime.version().toString(),
+            "Kvorum release " + Version.CURRENT.release()
         };
     }
 

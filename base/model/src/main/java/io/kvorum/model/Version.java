@@ -31,6 +31,9 @@ public record Version(String release, String kubernetes, String commit) {
         } catch (IOException failure) {
             throw new UncheckedIOException("cannot read the version of this build", failure);
         }
-        return new Version(values.getProperty("release", "unknown"), values.getProperty("version", "v1.36.0+kvorum0"), values.getProperty("commit", "unknown"));
+        return new Version(
+                values.getProperty("release", "unknown"),
+                values.getProperty("version", "v1.36.0+kvorum0"),
+                values.getProperty("commit", "unknown"));
     }
 }

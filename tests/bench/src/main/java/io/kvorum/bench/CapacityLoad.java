@@ -54,7 +54,11 @@ public final class CapacityLoad {
     private static final List<Shape> MIXED = List.of(
             new Shape(CORE, "configmaps", 35, "'data':{'v':'" + "x".repeat(21_000) + "'}"),
             new Shape(CORE, "secrets", 25, secretData(15_750)),
-            new Shape(WIDGETS, "widgets", 20, "'apiVersion':'bench.example.com/v1','kind':'Widget','spec':{'v':'" + "x".repeat(21_000) + "'}"),
+            new Shape(
+                    WIDGETS,
+                    "widgets",
+                    20,
+                    "'apiVersion':'bench.example.com/v1','kind':'Widget','spec':{'v':'" + "x".repeat(21_000) + "'}"),
             new Shape(CORE, "serviceaccounts", 10, "'automountServiceAccountToken':false"),
             new Shape(
                     "/apis/rbac.authorization.k8s.io/v1",

@@ -26,9 +26,14 @@ final class BillOfMaterialsTest {
 
     @Test
     void librariesProgramsImagesAndTheRuntimeAreListed() throws IOException {
-        var names = components().valueStream().map(each -> each.path("name").asString()).toList();
+        var names = components()
+                .valueStream()
+                .map(each -> each.path("name").asString())
+                .toList();
 
-        assertThat(names).contains("jetty-server", "jraft-core", "containerd", "restic", "busybox-static", "nginx", "openjdk").doesNotContain("junit-jupiter", "rocksdbjni");
+        assertThat(names)
+                .contains("jetty-server", "jraft-core", "containerd", "restic", "busybox-static", "nginx", "openjdk")
+                .doesNotContain("junit-jupiter", "rocksdbjni");
         assertThat(names.contains("traefik")).isEqualTo(Distribution.hasTraefik());
     }
 
@@ -37,12 +42,15 @@ final class BillOfMaterialsTest {
         assertThat(components()).isNotEmpty().allSatisfy(component -> {
             assertThat(component.path("purl").asString()).matches("pkg:.+@.+");
             assertThat(component.path("licenses")).isNotEmpty();
-            assertThat(component.path("externalReferences").findValuesAsString("type")).contains("source-distribution");
+            assertThat(component.path("externalReferences").findValuesAsString("type"))
+                    .contains("source-distribution");
         });
     }
 
     @Test
     void theChecksumFileCoversIt() throws IOException {
-        assertThat(file().resolveSibling("sha256sum-" + ARCH + ".txt")).content().contains(Sha256.hex(Files.readAllBytes(file())));
+        assertThat(file().resolveSibling("sha256sum-" + ARCH + ".txt"))
+                .content()
+                .contains(Sha256.hex(Files.readAllBytes(file())));
     }
 }

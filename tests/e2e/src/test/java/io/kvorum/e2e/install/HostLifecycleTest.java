@@ -76,7 +76,9 @@ final class HostLifecycleTest {
 
         String version = root("kubectl get node h1 -o jsonpath={.status.nodeInfo.kubeletVersion}");
         assertThat(version).matches("v1\\.36\\.0\\+kvorum[1-9]\\d*\\.[0-9a-f]{8}.*");
-        assertThat(root("k3s --version")).startsWith("k3s version " + version + " (").containsPattern("\nKvorum release \\d+\\.\\d+\\.\\d+");
+        assertThat(root("k3s --version"))
+                .startsWith("k3s version " + version + " (")
+                .containsPattern("\nKvorum release \\d+\\.\\d+\\.\\d+");
         assertThat(root("cat /var/lib/rancher/k3s/agent/containerd/imported-archives"))
                 .contains("mirrored-pause\\:3.6", "v1.28.5-k3s1");
     }

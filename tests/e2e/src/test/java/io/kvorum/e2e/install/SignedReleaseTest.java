@@ -64,13 +64,15 @@ final class SignedReleaseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "publish v2",
-        "publish v2; new_key other; sign other",
-        "publish v2; sign key; publish v2 changed",
-        "publish v2; sign key; : >releases/download/v2/sha256sum-amd64.txt.sig",
-        "publish v2; sign key; : >etc/release-key.pem",
-        "publish v2; ln -sf missing etc/release-key.pem"})
+    @ValueSource(
+            strings = {
+                "publish v2",
+                "publish v2; new_key other; sign other",
+                "publish v2; sign key; publish v2 changed",
+                "publish v2; sign key; : >releases/download/v2/sha256sum-amd64.txt.sig",
+                "publish v2; sign key; : >etc/release-key.pem",
+                "publish v2; ln -sf missing etc/release-key.pem"
+            })
     void aVersionWithoutAValidSignatureChangesNothing(String commands) {
         run(commands).expectSuccess();
 
@@ -82,14 +84,17 @@ final class SignedReleaseTest {
 
     @Test
     void aSignedVersionIsRejectedUnderAnotherName() {
-        run("publish v0; sign key; mv releases/download/v0 releases/download/v2").expectSuccess();
+        run("publish v0; sign key; mv releases/download/v0 releases/download/v2")
+                .expectSuccess();
 
         assertThat(run("INSTALL_K3S_VERSION=v2 " + INSTALL).expectFailure()).contains("another version than v2");
     }
 
     @Test
     void theKeyCanBeReplacedByAnRsaKey() {
-        run("openssl genpkey -algorithm RSA -out next; publish v2; sign next; cp releases/release-key.pem etc/; " + INSTALL).expectSuccess();
+        run("openssl genpkey -algorithm RSA -out next; publish v2; sign next; cp releases/release-key.pem etc/; "
+                        + INSTALL)
+                .expectSuccess();
 
         assertThat(directory.resolve("bin/k3s")).hasContent("v2");
     }

@@ -1,9 +1,9 @@
 package io.kvorum.e2e.install;
 
-import io.kvorum.e2e.fixture.Lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.e2e.fixture.ImageScript;
+import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
 import io.kvorum.model.Sha256;
 import java.io.File;
@@ -42,7 +42,8 @@ final class UpgradeScriptTest {
                 "k3s-upgrade",
                 directory,
                 text -> text.replace("/host", "")
-                        .replace("/proc/", directory + "/proc/").replace("/etc/rancher/k3s", directory.toString())
+                        .replace("/proc/", directory + "/proc/")
+                        .replace("/etc/rancher/k3s", directory.toString())
                         .replace("/dev/termination-log", directory + "/said"));
         script.provide("chroot", "exec \"$@\"");
         script.provide("uname", "echo x86_64");
@@ -132,49 +133,50 @@ final class UpgradeScriptTest {
     }
 
     /** Signs the release as the given version, and gives the node the public key. */
-private void sign(String version) throws IOException {
- shell(directory, """
+    private void sign(String version) throws IOException {
+        shell(directory, """
                 openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out key
                 echo '0  kvorum-%s-linux-amd64.tar.gz' >>'%s/sha256sum-amd64.txt'
                 touch releases/install.sh
                 '%s/dist/sign' key releases
                 cp releases/release-key.pem .
                 """.formatted(version, release, Lab.repository()));
-}
+    }
 
-@Test
-void aSignedReleaseIsInstalled() throws IOException {
- node("older", "v1.36.0+kvorum1");
- sign(WANTED);
+    @Test
+    void aSignedReleaseIsInstalled() throws IOException {
+        node("older", "v1.36.0+kvorum1");
+        sign(WANTED);
 
- upgrade().expectSuccess();
+        upgrade().expectSuccess();
 
- assertThat(program).content().contains("hash=wanted");
- assertThat(program.getParent()).isDirectoryNotContaining("glob:**/.k3s.new*");
-}
+        assertThat(program).content().contains("hash=wanted");
+        assertThat(program.getParent()).isDirectoryNotContaining("glob:**/.k3s.new*");
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"rm *.sig", "echo >>sha256sum-amd64.txt", ": >../../../release-key.pem"})
-void aReleaseWithoutAValidSignatureChangesNothing(String change) throws IOException {
- node("older", "v1.36.0+kvorum1");
- sign(WANTED);
- shell(release, change);
+    @ParameterizedTest
+    @ValueSource(strings = {"rm *.sig", "echo >>sha256sum-amd64.txt", ": >../../../release-key.pem"})
+    void aReleaseWithoutAValidSignatureChangesNothing(String change) throws IOException {
+        node("older", "v1.36.0+kvorum1");
+        sign(WANTED);
+        shell(release, change);
 
- assertThat(upgrade().expectFailure()).contains("signature", "release-key.pem");
+        assertThat(upgrade().expectFailure()).contains("signature", "release-key.pem");
 
- assertThat(program).content().contains("hash=older");
- assertThat(program.getParent()).isDirectoryNotContaining("glob:**/.k3s.new*");
-}
+        assertThat(program).content().contains("hash=older");
+        assertThat(program.getParent()).isDirectoryNotContaining("glob:**/.k3s.new*");
+    }
 
-@Test
-void aSignedReleaseIsRejectedUnderAnotherName() throws IOException {
- node("older", "v1.36.0+kvorum1");
- sign("v1.35.0+kvorum1");
+    @Test
+    void aSignedReleaseIsRejectedUnderAnotherName() throws IOException {
+        node("older", "v1.36.0+kvorum1");
+        sign("v1.35.0+kvorum1");
 
- assertThat(upgrade().expectFailure()).contains("another version than " + WANTED);
-}
+        assertThat(upgrade().expectFailure()).contains("another version than " + WANTED);
+    }
 
-@Test void aDamagedDownloadChangesNothing() throws IOException {
+    @Test
+    void aDamagedDownloadChangesNothing() throws IOException {
         node("older", "v1.36.0+kvorum1");
         Files.writeString(release.resolve("k3s"), "#", StandardOpenOption.APPEND);
 

@@ -22,7 +22,7 @@ final class CommandsTestedElsewhere {
                 "./dev bench ha",
                 "./dev build",
                 "./dev release --arch arm64",
-"./dev release --sign ~/private.pem",
+                "./dev release --sign ~/private.pem",
                 "./dev test -pl :mvcc",
                 "./dev vm")) {
             reasons.put(command, suite);
@@ -37,8 +37,9 @@ final class CommandsTestedElsewhere {
                         "k3s volume verify NAMESPACE/NAME")
                 .forEach(command -> reasons.put(command, "VolumeLifecycleTest runs it"));
         reasons.put("kubectl label node NODE kvorum.io/automatic-reboot=false", "VolumeFaultsTest runs it");
-        Stream.of(SiteSetupTest.CREATE_KEY, SiteSetupTest.VERIFY_SCRIPT).forEach(command -> reasons.put(command, "SiteSetupTest runs it"));
-reasons.put("k3s ctr images import", "AgentsTest and PowerCutTest");
+        Stream.of(SiteSetupTest.CREATE_KEY, SiteSetupTest.VERIFY_SCRIPT)
+                .forEach(command -> reasons.put(command, "SiteSetupTest runs it"));
+        reasons.put("k3s ctr images import", "AgentsTest and PowerCutTest");
         reasons.put("./dev release", "creates the release that the lab hosts install");
         reasons.put("./dev release --url ADDRESS", "creates the release that the lab hosts install");
         reasons.put("./quickstart", "needs five hosts; QuickStartTest runs it with one server");

@@ -52,7 +52,10 @@ final class ManualCommandsTest {
         Path root = Lab.repository();
         List<Path> files = new ArrayList<>(List.of(root.resolve("README.md")));
         try (var operating = Files.list(root.resolve("docs/operating"))) {
-            operating.filter(page -> !page.endsWith(SiteSetupTest.PAGE)).sorted().forEach(files::add);
+            operating
+                    .filter(page -> !page.endsWith(SiteSetupTest.PAGE))
+                    .sorted()
+                    .forEach(files::add);
         }
         pages = DocumentedCommands.read(files, "tuning.md");
         commands = new ManualCommandRunner(machines, pages);

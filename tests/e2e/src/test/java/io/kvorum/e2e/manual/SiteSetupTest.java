@@ -23,15 +23,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("pages")
 final class SiteSetupTest {
     static final String PAGE = "docs/operating/site-setup.md";
-    static final String CREATE_KEY = "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out ~/private.pem";
-    static final String VERIFY_SCRIPT = "openssl dgst -sha256 -verify release-key.pem -signature install.sh.sig install.sh";
+    static final String CREATE_KEY =
+            "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out ~/private.pem";
+    static final String VERIFY_SCRIPT =
+            "openssl dgst -sha256 -verify release-key.pem -signature install.sh.sig install.sh";
 
     @RegisterExtension
     private static final SystemdHosts hosts = new SystemdHosts("setup", "10.88.1", 3);
 
     private final Lab lab = hosts.lab();
     private final String virtualIp = lab.subnet() + ".100";
-    private final DocumentedCommands page = DocumentedCommands.read(List.of(Lab.repository().resolve(PAGE)), "");
+    private final DocumentedCommands page =
+            DocumentedCommands.read(List.of(Lab.repository().resolve(PAGE)), "");
     private final ManualCommandRunner commands = new ManualCommandRunner(hosts, page);
 
     @Test
@@ -52,12 +55,19 @@ final class SiteSetupTest {
 
     private static void signRelease(Path home) {
         String script = "cd \"$0\"; %s; \"$1\" ~/private.pem .; %s".formatted(CREATE_KEY, VERIFY_SCRIPT);
-        new Shell().with("HOME", home.toString())
-                .run(COMMAND, List.of("sh", "-ec", script, hosts.releases().toString(), Lab.repository() + "/dist/sign")).expectSuccess();
+        new Shell()
+                .with("HOME", home.toString())
+                .run(
+                        COMMAND,
+                        List.of("sh", "-ec", script, hosts.releases().toString(), Lab.repository() + "/dist/sign"))
+                .expectSuccess();
     }
 
     private void configure(Receiver receiver) throws IOException {
-        String configuration = commands.file("site-name:").replace("VIRTUAL_IP", virtualIp).replace("NOTIFY_URL", receiver.url()).replace("HEARTBEAT_URL", receiver.url());
+        String configuration = commands.file("site-name:")
+                .replace("VIRTUAL_IP", virtualIp)
+                .replace("NOTIFY_URL", receiver.url())
+                .replace("HEARTBEAT_URL", receiver.url());
         for (String host : List.of("h1", "h2", "h3")) {
             hosts.provideUnpacked(host);
             commands.run(host, "install -D -m 600 /dev/null /etc/rancher/k3s/config.yaml");
@@ -67,10 +77,14 @@ final class SiteSetupTest {
     }
 
     private void install() {
-        assertThat(commands.run("h1", "curl -sfL http://ADDRESS/install.sh | sh -s - server --cluster-init")).contains("verified the signature");
-        commands.useToken(hosts.root("h1", commands.text("cat /var/lib/rancher/k3s/server/token")).strip());
+        assertThat(commands.run("h1", "curl -sfL http://ADDRESS/install.sh | sh -s - server --cluster-init"))
+                .contains("verified the signature");
+        commands.useToken(hosts.root("h1", commands.text("cat /var/lib/rancher/k3s/server/token"))
+                .strip());
         for (String host : List.of("h2", "h3")) {
-            commands.run(host, "curl -sfL http://ADDRESS/install.sh | sh -s - server --server https://FIRST:6443 --token K10...");
+            commands.run(
+                    host,
+                    "curl -sfL http://ADDRESS/install.sh | sh -s - server --server https://FIRST:6443 --token K10...");
         }
     }
 
@@ -80,22 +94,39 @@ final class SiteSetupTest {
         commands.run("h1", "kubectl apply -f shop.yaml", "shop.yaml", "/root/shop.yaml");
         commands.run("h1", "kubectl expose deployment shop --type=LoadBalancer --port=8080 --target-port=80");
         commands.run("h1", "kubectl rollout status deployment shop");
-        assertThat(hosts.kubectl("h1", "get pods --no-headers -o custom-columns=:spec.nodeName").lines()).hasSize(2).doesNotHaveDuplicates();
+        assertThat(hosts.kubectl("h1", "get pods --no-headers -o custom-columns=:spec.nodeName")
+                        .lines())
+                .hasSize(2)
+                .doesNotHaveDuplicates();
         awaitApplication();
     }
 
     private void awaitApplication() {
         String request = commands.text("curl -f --max-time 2 http://VIRTUAL_IP:8080/", "VIRTUAL_IP", virtualIp);
-        Await.until("the application", COMMAND, () -> hosts.tryRoot("h2", request).out().contains("Welcome to nginx!"));
+        Await.until(
+                "the application",
+                COMMAND,
+                () -> hosts.tryRoot("h2", request).out().contains("Welcome to nginx!"));
     }
 
     private void failOver(Receiver receiver) {
         lab.cut("h1");
         lab.powerOff("h1");
         awaitApplication();
-        Await.until("a notification of the unreachable server", Duration.ofMinutes(2), () -> receiver.notifications().stream().anyMatch(each -> each.event().equals("problem") && each.problems().toString().contains("ServerUnreachable")));
+        Await.until(
+                "a notification of the unreachable server",
+                Duration.ofMinutes(2),
+                () -> receiver.notifications().stream()
+                        .anyMatch(each -> each.event().equals("problem")
+                                && each.problems().toString().contains("ServerUnreachable")));
 
         lab.powerOn("h1");
-        Await.until("a notification of the recovery", INSTALL, () -> receiver.notifications().stream().anyMatch(each -> each.event().equals("recovery") && each.problems().isEmpty()), () -> hosts.tryRoot("h2", "k3s status").out());
+        Await.until(
+                "a notification of the recovery",
+                INSTALL,
+                () -> receiver.notifications().stream()
+                        .anyMatch(each -> each.event().equals("recovery")
+                                && each.problems().isEmpty()),
+                () -> hosts.tryRoot("h2", "k3s status").out());
     }
 }

@@ -17,7 +17,7 @@ final class BuildScriptsTest extends ScriptFixture {
             copy("dist/images/" + name);
         }
         program("programs/gcc", "");
-program("dist/programs/record", "");
+        program("dist/programs/record", "");
         program("tests/lab/mkimage", "while [ \"$1\" != --out ]; do shift; done; echo image >\"$2\"");
         program("dist/tools/traefik", "test -e network");
         program("dist/tools/helm", "test -e network");

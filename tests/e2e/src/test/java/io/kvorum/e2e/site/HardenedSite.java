@@ -1,11 +1,7 @@
 package io.kvorum.e2e.site;
 
-import io.kvorum.e2e.fixture.ScriptedCluster;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.kvorum.e2e.fixture.Await;
-import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
+import io.kvorum.e2e.fixture.ScriptedCluster;
 import java.util.List;
 
 /** A site of two servers and a witness, with the settings of K3s's hardening guide and frequent backups. */

@@ -44,9 +44,11 @@ public final class Receiver implements AutoCloseable {
     }
 
     String flag() {
-        return "--notify-url=" + url(); }
+        return "--notify-url=" + url();
+    }
 
-public String url() { return "http://%s:%d/"
+    public String url() {
+        return "http://%s:%d/"
                 .formatted(
                         server.getAddress().getHostString(), server.getAddress().getPort());
     }

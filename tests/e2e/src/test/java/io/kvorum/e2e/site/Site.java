@@ -36,8 +36,8 @@ final class Site {
     private final Lab lab;
     private final ServerCluster cluster;
     private final Set<String> running = new TreeSet<>(HOSTS);
-/** The hosts that are not a witness. */
-private List<String> servers = HOSTS;
+    /** The hosts that are not a witness. */
+    private List<String> servers = HOSTS;
 
     Site(Lab lab) {
         assumeTrue(Distribution.hasTraefik(), "the image of Traefik needs micromamba and amd64");
@@ -74,15 +74,15 @@ private List<String> servers = HOSTS;
     }
 
     /** Starts two servers, and a witness on the third host. */
-void startWithWitness() {
- servers = others("h3");
- cluster.addFlag(EDGE_FAILOVER);
- cluster.form(servers);
- cluster.start("h3", List.of("--witness", "--server", lab.url("h1"), "--token", cluster.token("h1")));
- Await.until("three voting members", LIMIT, () -> cluster.voters("h1") == 3, () -> cluster.log("h3"));
-}
+    void startWithWitness() {
+        servers = others("h3");
+        cluster.addFlag(EDGE_FAILOVER);
+        cluster.form(servers);
+        cluster.start("h3", List.of("--witness", "--server", lab.url("h1"), "--token", cluster.token("h1")));
+        Await.until("three voting members", LIMIT, () -> cluster.voters("h1") == 3, () -> cluster.log("h3"));
+    }
 
-/** Creates the application's pods on the first server before it has {@code --edge-failover}. */
+    /** Creates the application's pods on the first server before it has {@code --edge-failover}. */
     void startWithOlderPods() {
         cluster.form(List.of("h1"));
         deploy();
@@ -197,11 +197,15 @@ void startWithWitness() {
     Optional<String> missing() {
         List<Pod> pods = pods();
         List<String> expected = new ArrayList<>(WORKLOADS);
-if (!servers.equals(HOSTS)) {
- expected.remove("traefik");
- if (lab.exec("h1", LIMIT, Distribution.command("etcdctl", "endpoint", "health", "--cluster")).exitCode() != 0) { return Optional.of("an etcd member is unhealthy"); }
-}
-if (!pods.stream().map(Pod::workload).sorted().toList().equals(expected)
+        if (!servers.equals(HOSTS)) {
+            expected.remove("traefik");
+            if (lab.exec("h1", LIMIT, Distribution.command("etcdctl", "endpoint", "health", "--cluster"))
+                            .exitCode()
+                    != 0) {
+                return Optional.of("an etcd member is unhealthy");
+            }
+        }
+        if (!pods.stream().map(Pod::workload).sorted().toList().equals(expected)
                 || !pods.stream().allMatch(Pod::isReady)) {
             return Optional.of("pods are missing or not ready: " + pods);
         }

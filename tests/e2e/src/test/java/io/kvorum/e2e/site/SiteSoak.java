@@ -1,10 +1,10 @@
 package io.kvorum.e2e.site;
 
-import io.kvorum.e2e.fixture.NetworkShape;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.e2e.fixture.Await;
 import io.kvorum.e2e.fixture.Lab;
+import io.kvorum.e2e.fixture.NetworkShape;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,15 +28,17 @@ class SiteSoak {
     private static final long SEED = Long.getLong("site.seed", new Random().nextInt(Integer.MAX_VALUE));
     private static final Pattern ONLY = Pattern.compile(System.getProperty("site.only", ""), Pattern.CASE_INSENSITIVE);
     private static final boolean IS_HARDENED = Boolean.getBoolean("site.hardened");
-private static final Duration NOTIFIABLE = Duration.ofSeconds(90);
+    private static final Duration NOTIFIABLE = Duration.ofSeconds(90);
     private static final Duration NOTIFICATION_LIMIT = Duration.ofMinutes(2);
     private static final Duration STABLE = Duration.ofSeconds(10);
 
     @RegisterExtension
-    private final Lab lab = new Lab("soak", "10.182.0", 3).withLoopDisks().withNetwork(IS_HARDENED ? NetworkShape.DUAL_WIREGUARD : NetworkShape.IPV4);
+    private final Lab lab = new Lab("soak", "10.182.0", 3)
+            .withLoopDisks()
+            .withNetwork(IS_HARDENED ? NetworkShape.DUAL_WIREGUARD : NetworkShape.IPV4);
 
     private final Site site = new Site(lab);
-private final HardenedSite hardened = new HardenedSite(lab, site);
+    private final HardenedSite hardened = new HardenedSite(lab, site);
     private final InstantSource clock = InstantSource.system();
     private final ResourceUsage usage = new ResourceUsage();
     private final List<String> violations = new ArrayList<>();
@@ -45,14 +47,19 @@ private final HardenedSite hardened = new HardenedSite(lab, site);
 
     @Test
     void applicationRecoversOutagesAreNotifiedAndUsageDoesNotGrow() throws IOException {
-        System.out.printf("./dev soak --minutes %d --seed %d%s%n", LENGTH.toMinutes(), SEED, IS_HARDENED ? " --hardened" : "");
+        System.out.printf(
+                "./dev soak --minutes %d --seed %d%s%n", LENGTH.toMinutes(), SEED, IS_HARDENED ? " --hardened" : "");
         assertThat(Fault.Kind.values()).as("the kinds that --only selects from").anyMatch(SiteSoak::isSelected);
         try (var receiver = new Receiver(lab)) {
             var injector = new FaultInjector(lab, site, ServerClocks.install(lab, site.cluster()));
             site.cluster().addFlag(receiver.flag());
             // By default, a node rejects pods for five minutes after its disk was full.
             site.cluster().addFlag("--kubelet-arg=eviction-pressure-transition-period=10s");
-            if (IS_HARDENED) { hardened.start(); } else { site.startServers(); }
+            if (IS_HARDENED) {
+                hardened.start();
+            } else {
+                site.startServers();
+            }
             site.deploy();
             site.awaitComplete();
             // The fixture does not sync the image archives that it copies.
@@ -67,9 +74,13 @@ private final HardenedSite hardened = new HardenedSite(lab, site);
         System.out.printf(
                 "%d faults, %d with an outage over 90 s, %d violations%n", faults, longOutages, violations.size());
         lab.keepLogs("soak-" + SEED);
-        assertThat(violations).as("violations with seed %d", SEED).isEmpty(); if (IS_HARDENED) { hardened.checkBackups(); } }
+        assertThat(violations).as("violations with seed %d", SEED).isEmpty();
+        if (IS_HARDENED) {
+            hardened.checkBackups();
+        }
+    }
 
-private static boolean isSelected(Fault.Kind kind) {
+    private static boolean isSelected(Fault.Kind kind) {
         return ONLY.matcher(kind.name()).find();
     }
 
