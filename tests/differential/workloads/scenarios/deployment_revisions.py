@@ -121,6 +121,7 @@ def strategy_changes_during_a_rollout(c):
     sizes(c, one=2, two=1)
     c.patch("Deployment", "w", "spec: {strategy: {type: Recreate, rollingUpdate: null}}")
     c.observe("recreated", sizes(c, one=0, two=2))
+    c.until(lambda: any("from 1 to 2" in event["message"] for event in c.events("w")), 40)
     c.observe("events", await_events(c, "w", "ScalingReplicaSet"))
 
 
