@@ -325,8 +325,8 @@ download() { # ADDRESS FILE
 
 has_checksum() { [ "$(as_root sha256sum "$1" 2>/dev/null | cut -d' ' -f1)" = "$wanted" ]; }
 
-# An empty file or a broken link counts too, so that a damaged key does not disable the verification.
-has_release_key() { as_root sh -c '[ -e "$0" ] || [ -L "$0" ]' "$key_file"; }
+# An empty file, a broken link and a failure of sudo count too, so that none of them disables the verification.
+has_release_key() { ! as_root sh -c '[ ! -e "$0" ] && [ ! -L "$0" ]' "$key_file"; }
 
 # Later runs and upgrade Plans use the stored key, whatever the download location offers then.
 store_release_key() {
@@ -339,7 +339,7 @@ store_release_key() {
 }
 
 verify_checksums() {
-  has_release_key || return 0
+  [ -n "$RELEASE_KEY" ] || has_release_key || return 0
   command -v openssl >/dev/null 2>&1 || fatal "openssl is needed to verify the release with $key_file; install it, then run this again"
   signature=$bin/.k3s.new.sig
   fetch "$releases/download/$version/sha256sum-$arch.txt.sig" | write_file 600 "$signature"
