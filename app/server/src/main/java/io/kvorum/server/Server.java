@@ -208,6 +208,7 @@ public final class Server implements AutoCloseable {
         ClusterMembership membership = store.open(files);
         logProgress("opened the datastore");
         guard.recordServed(datastore);
+        directories.allowReset();
         config.deferredFlags().save();
         if (!isUpgrade
                 || UpgradeSnapshot.save(
@@ -228,7 +229,6 @@ public final class Server implements AutoCloseable {
         } else {
             startControlPlane(plane, files, membership, node);
         }
-        directories.allowReset();
         // Closed first, so that leadership moves before the other components stop.
         parts.started("lead", store::handOverLeadership);
         logProgress("the server is ready");

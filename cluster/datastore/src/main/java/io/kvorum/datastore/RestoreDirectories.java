@@ -167,7 +167,7 @@ public final class RestoreDirectories {
         }
     }
 
-    /** Allows another reset, once the server has started. */
+    /** Allows another reset, once the server has opened its datastore. */
     public void allowReset() {
         AtomicFile.delete(resetFlag());
     }

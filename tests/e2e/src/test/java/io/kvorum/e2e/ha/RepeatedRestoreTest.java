@@ -71,6 +71,8 @@ class RepeatedRestoreTest {
         change.run();
         server.start();
         server.awaitReady();
+        // The Node is Ready in the restored data, so the server may still be starting.
+        shell("test ! -e %s/db/reset-flag");
     }
 
     private static void shell(String script) {
