@@ -31,20 +31,20 @@ public final class LegacyFilterTable {
     public static Optional<String> fingerprint(IpFamily family) {
         int level = family.select(SOL_IP, SOL_IPV6);
         try (KernelSocket socket = KernelSocket.forOptions(NetworkDevice.code(family))) {
-            int size = struct(socket.option(
-                            level, SO_GET_INFO, request(INFO_BYTES).array()))
+            int size = struct(socket.option(level, SO_GET_INFO, request(INFO_BYTES)))
                     .getInt(INFO_BYTES - Integer.BYTES);
-            ByteBuffer request = request(HEADER_BYTES + size).putInt(NAME_BYTES, size);
-            ByteBuffer table = struct(socket.option(level, SO_GET_ENTRIES, request.array()));
-            clearCounters(table, family);
-            return Optional.of(Sha256.hex(table.array()));
+            byte[] request = request(HEADER_BYTES + size);
+            struct(request).putInt(NAME_BYTES, size);
+            byte[] table = socket.option(level, SO_GET_ENTRIES, request);
+            clearCounters(struct(table), family);
+            return Optional.of(Sha256.hex(table));
         } catch (KernelCallFailed unsupportedOrResized) {
             return Optional.empty();
         }
     }
 
-    private static ByteBuffer request(int bytes) {
-        return struct(Arrays.copyOf("filter".getBytes(StandardCharsets.US_ASCII), bytes));
+    private static byte[] request(int bytes) {
+        return Arrays.copyOf("filter".getBytes(StandardCharsets.US_ASCII), bytes);
     }
 
     private static ByteBuffer struct(byte[] bytes) {

@@ -25,10 +25,10 @@ record HardenedSite(Lab lab, Site site) {
             backup-schedule-cron: '*/5 * * * *'
             END
             sync -f /etc/rancher
-            """;
+            """.formatted(Lab.repository());
 
     void start() {
-        List.of("h1", "h2").forEach(host -> site.run(host, CONFIGURE.formatted(Lab.repository())));
+        List.of("h1", "h2").forEach(host -> site.run(host, CONFIGURE));
         site.startWithWitness();
         // The application's nginx runs as root.
         site.retry("label", "namespace", "default", "--overwrite", "pod-security.kubernetes.io/enforce=baseline");
