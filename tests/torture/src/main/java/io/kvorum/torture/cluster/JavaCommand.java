@@ -42,6 +42,7 @@ public record JavaCommand(Path options) {
                         ? packed.toString()
                         : Path.of(System.getProperty("java.home"), "bin/java").toString());
         command.add("@" + options);
+        command.add("-Djava.library.path=" + options.resolveSibling("native"));
         if (Files.exists(cache)) {
             command.addAll(List.of("-XX:AOTCache=" + cache, "-Xlog:aot=error", "-Xlog:cds=error"));
         }
