@@ -4,7 +4,10 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -36,7 +39,7 @@ final class BillOfMaterials {
         this.distribution = distribution;
     }
 
-    public static void main(String[] args) throws IOException {
+    public static void main(String[] args) throws IOException, NoSuchAlgorithmException {
         var bom = (ObjectNode) JsonMapper.shared().readTree(Path.of(args[0]));
         var content = new BillOfMaterials(Path.of(args[1]));
         content.addLibraries(bom.path("components"));
@@ -50,7 +53,7 @@ final class BillOfMaterials {
         JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValue(Path.of(args[1], "sbom.cdx.json"), bom);
     }
 
-    private void addLibraries(JsonNode libraries) throws IOException {
+    private void addLibraries(JsonNode libraries) throws IOException, NoSuchAlgorithmException {
         SortedSet<Path> unlisted = files(distribution.resolve("lib"), ".jar");
         unlisted.remove(distribution.resolve("lib/kvorum.jar"));
         for (JsonNode each : libraries) {
@@ -68,12 +71,27 @@ final class BillOfMaterials {
                         library,
                         "https://repo.maven.apache.org/maven2/%s/%s/%s/"
                                 .formatted(group.replace('.', '/'), name, version));
+                replaceHashes(library, file);
                 components.add(library);
             }
         }
         if (!unlisted.isEmpty()) {
             throw new IllegalStateException(
                     "Maven does not list %s; delete dist/target/lib and build again".formatted(unlisted));
+        }
+    }
+
+    /** Maven's hashes are those of the original jars, which the build repacks. */
+    private void replaceHashes(ObjectNode library, String file) throws IOException, NoSuchAlgorithmException {
+        library.remove("hashes");
+        Path jar = distribution.resolve(file);
+        if (Files.exists(jar)) {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar));
+            library.putArray("hashes")
+                    .addObject()
+                    .put("alg", "SHA-256")
+                    .put("content", HexFormat.of().formatHex(hash));
+            addProperty(library, "kvorum:file", file);
         }
     }
 

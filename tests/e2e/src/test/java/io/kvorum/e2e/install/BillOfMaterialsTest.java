@@ -53,4 +53,18 @@ final class BillOfMaterialsTest {
                 .content()
                 .contains(Sha256.hex(Files.readAllBytes(file())));
     }
+
+    @Test
+    void theHashesAreThoseOfTheShippedFiles() throws IOException {
+        assertThat(components())
+                .filteredOn(each -> each.has("hashes"))
+                .isNotEmpty()
+                .allSatisfy(library -> {
+                    Path jar = Distribution.DIRECTORY.resolve(library.path("properties")
+                            .findValuesAsString("value")
+                            .getLast());
+                    assertThat(library.path("hashes").findValuesAsString("content"))
+                            .containsExactly(Sha256.hex(Files.readAllBytes(jar)));
+                });
+    }
 }
