@@ -8,10 +8,15 @@ import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.kubelet.pod.PodStatusSink;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.InstantSource;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,8 +47,8 @@ public final class StaticPods implements PodStatusSink {
     /** The static pods by UID. A pod is replaced as a whole when its status changes. */
     private final Map<String, Pod> pods = new ConcurrentHashMap<>();
 
+    private Map<Path, Pod> manifests = Map.of();
     private String complaint = "";
-    private boolean isScanComplete;
 
     /** {@code sink} receives the statuses of mirror pods and of all pods that are not static. */
     public StaticPods(
@@ -63,8 +68,13 @@ public final class StaticPods implements PodStatusSink {
 
     /** Starts the pods of new manifests and terminates those of removed ones. Returns false after an I/O error. */
     public boolean scan() {
-        isScanComplete = true;
-        Map<String, Pod> wanted = read();
+        Map<Path, Pod> found = new LinkedHashMap<>();
+        boolean isComplete = true;
+        for (Path path : paths) {
+            isComplete &= read(path, found);
+        }
+        manifests = found;
+        Map<String, Pod> wanted = podsByUid();
         wanted.forEach((uid, pod) -> {
             if (pods.putIfAbsent(uid, pod) == null) {
                 runner.set().accept(pod);
@@ -76,51 +86,63 @@ public final class StaticPods implements PodStatusSink {
                     pods.remove(gone.getMetadata().getUid());
                     runner.delete().accept(gone);
                 });
-        return isScanComplete;
+        return isComplete;
     }
 
     /** Returns the pods by UID. Of two manifests for one pod, the first applies. */
-    private Map<String, Pod> read() {
+    private Map<String, Pod> podsByUid() {
         Map<String, Pod> found = new TreeMap<>();
         Set<ObjectKey> names = new HashSet<>();
-        for (Path path : paths) {
-            try {
-                manifests(path).stream()
-                        .flatMap(file -> read(file).stream())
-                        .filter(pod -> names.add(ObjectKey.of(pod)))
-                        .forEach(pod -> found.put(pod.getMetadata().getUid(), pod));
-            } catch (IOException failure) {
-                isScanComplete = false;
-                complain(path, failure);
-                pods.forEach(found::putIfAbsent); // An unreadable file does not count as removed.
+        for (Pod pod : manifests.values()) {
+            if (names.add(ObjectKey.of(pod))) {
+                found.put(pod.getMetadata().getUid(), pod);
             }
         }
         return found;
     }
 
-    private static List<Path> manifests(Path path) throws IOException {
-        if (!Files.isDirectory(path)) {
-            return Files.isRegularFile(path) ? List.of(path) : List.of();
+    /** Adds the pods of a file or of a configured directory. After an I/O error, adds those of the last scan and returns false. */
+    private boolean read(Path path, Map<Path, Pod> found) {
+        try {
+            BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+            if (attributes.isRegularFile()) {
+                parse(path).ifPresent(pod -> found.put(path, pod));
+            }
+            return !attributes.isDirectory() || !paths.contains(path) || readDirectory(path, found);
+        } catch (NoSuchFileException removed) {
+            return true;
+        } catch (IOException | UncheckedIOException failure) {
+            complain(path, failure);
+            manifests.forEach((file, pod) -> {
+                if (file.startsWith(path)) {
+                    found.put(file, pod);
+                }
+            });
+            return false;
         }
-        try (Stream<Path> files = Files.list(path)) {
-            return files.filter(StaticPods::isManifest).sorted().toList();
+    }
+
+    private boolean readDirectory(Path directory, Map<Path, Pod> found) throws IOException {
+        boolean isComplete = true;
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.filter(StaticPods::isManifest).sorted().toList()) {
+                isComplete &= read(file, found);
+            }
         }
+        return isComplete;
     }
 
     private static boolean isManifest(Path file) {
         String name = file.getFileName().toString();
-        return !name.startsWith(".")
-                && Stream.of(".yaml", ".yml", ".json").anyMatch(name::endsWith)
-                && Files.isRegularFile(file);
+        return !name.startsWith(".") && Stream.of(".yaml", ".yml", ".json").anyMatch(name::endsWith);
     }
 
-    private Optional<Pod> read(Path file) {
+    private Optional<Pod> parse(Path file) throws IOException {
         try {
             String text = Files.readString(file);
             Pod written = api.client().getKubernetesSerialization().unmarshal(text, Pod.class);
             return Optional.of(StaticPod.of(written, file.getFileName().toString(), text, nodeName, clock.instant()));
-        } catch (IOException | RuntimeException failure) {
-            isScanComplete &= !(failure instanceof IOException);
+        } catch (CharacterCodingException | RuntimeException failure) {
             complain(file, failure);
             return Optional.empty();
         }

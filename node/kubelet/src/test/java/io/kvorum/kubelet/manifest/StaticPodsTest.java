@@ -2,6 +2,7 @@ package io.kvorum.kubelet.manifest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Clients;
 import io.kvorum.client.ObjectApi;
@@ -11,25 +12,58 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StaticPodsTest {
     @AutoClose
     private final KubernetesClient client = Clients.inProcess(new FakeApi(), List.of());
 
-    @Test
-    void onlyAnIoErrorMakesAScanIncomplete(@TempDir Path directory) throws IOException {
+    private final List<Pod> running = new ArrayList<>();
+
+    private StaticPods staticPods(Path directory) {
         var api = new ObjectApi(client);
-        var pods = new StaticPods(
+        return new StaticPods(
                 List.of(directory),
                 "node",
                 api,
                 new ApiPodStatusSink(api),
-                new StaticPods.Runner(_ -> {}, _ -> {}),
+                new StaticPods.Runner(running::add, running::remove),
                 InstantSource.system());
+    }
+
+    /** Reading the first target fails with EIO, and reading the attributes of the second with ELOOP. */
+    @ParameterizedTest
+    @ValueSource(strings = {"/proc/self/mem", "web.yaml"})
+    void aPodRunsUntilItsUnreadableManifestIsRemoved(Path target, @TempDir Path directory) throws IOException {
+        var pods = staticPods(directory);
+        Path manifest = Files.writeString(directory.resolve("web.yaml"), """
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: web}
+                spec: {containers: [{name: web, image: web}]}
+                """);
+        assertThat(pods.scan()).isTrue();
+
+        Files.delete(manifest);
+        Files.createSymbolicLink(manifest, target);
+        assertThat(List.of(pods.scan(), pods.scan())).containsOnly(false);
+        assertThat(running).hasSize(1);
+
+        Files.delete(manifest);
+        assertThat(pods.scan()).isTrue();
+        assertThat(running).isEmpty();
+    }
+
+    @Test
+    void onlyAnIoErrorMakesAScanIncomplete(@TempDir Path directory) throws IOException {
+        var pods = staticPods(directory);
+        Files.write(directory.resolve("binary.yaml"), new byte[] {-1});
         Files.writeString(directory.resolve("invalid.yaml"), "kind: Pod");
         assertThat(pods.scan()).isTrue();
 
