@@ -276,21 +276,19 @@ fingerprint() {
   as_root sha256sum "$unit" "$environment" 2>/dev/null || true
 }
 
-fetch() {
-  # fetch ADDRESS: writes it to standard output
-  case $1 in
-    file:* | /*) as_root cat "${1#file://}" ;;
-    *) if command -v curl >/dev/null 2>&1; then curl -sfL --retry 3 "$1"; else wget -qO - "$1"; fi ;;
-  esac || fatal "could not download $1"
+# Writes a small file to standard output, up to 64 KiB.
+fetch() { # ADDRESS
+  { status=$({ { fetch_from "$1" 0 3 || echo $? >&3; } | head -c 65536 >&4; } 3>&1); } 4>&1
+  [ -z "$status" ] || fatal "could not download $1"
 }
 
 # Writes a file to standard output from an offset. Returns 33, as curl does, if the server or the program cannot start there.
-fetch_from() { # ADDRESS OFFSET
+fetch_from() { # ADDRESS OFFSET [RETRIES]
   case $1 in
     file:* | /*) as_root tail -c "+$(($2 + 1))" "${1#file://}"; return ;;
   esac
   if command -v curl >/dev/null 2>&1; then
-    curl -sfL --connect-timeout 60 --speed-time 60 --continue-at "$2" "$1"
+    curl -sfL --retry "${3:-0}" --connect-timeout 60 --speed-time 60 --continue-at "$2" "$1"
   elif [ "$2" = 0 ]; then
     wget -qO - "$1"
   elif wget --help 2>&1 | grep -q -e --start-pos; then
@@ -332,9 +330,7 @@ has_release_key() { ! as_root sh -c '[ ! -e "$0" ] && [ ! -L "$0" ]' "$key_file"
 store_release_key() {
   if [ -z "$RELEASE_KEY" ] || has_release_key; then return; fi
   as_root mkdir -p "${key_file%/*}"
-  echo "$RELEASE_KEY" | base64 -d | write_file 644 "$key_file.unsynced"
-  sync
-  as_root mv "$key_file.unsynced" "$key_file"
+  echo "$RELEASE_KEY" | base64 -d | write_file 644 "$key_file"
   info "stored the release's public key in $key_file"
 }
 
@@ -343,6 +339,7 @@ verify_checksums() {
   command -v openssl >/dev/null 2>&1 || fatal "openssl is needed to verify the release with $key_file; install it, then run this again"
   signature=$bin/.k3s.new.sig
   fetch "$releases/download/$version/sha256sum-$arch.txt.sig" | write_file 600 "$signature"
+  as_root test -s "$signature" || { as_root rm -f "$signature"; fatal "the signature of $version is missing, and $key_file requires it"; }
   # The signed file ends with one line break.
   if printf '%s\n' "$sums" | as_root openssl dgst -sha256 -verify "$key_file" -signature "$signature" >/dev/null 2>&1; then
     as_root rm -f "$signature"
@@ -409,8 +406,8 @@ link_tools() {
 }
 
 write_file() {
-  # write_file MODE FILE: writes standard input to the file atomically.
-  as_root sh -c 'umask 077; cat >"$1.new" && chmod "$0" "$1.new" && mv -f "$1.new" "$1"' "$@"
+  # write_file MODE FILE: writes standard input to the file atomically, also if the power fails.
+  as_root sh -c 'umask 077; cat >"$1.new" && chmod "$0" "$1.new" && sync "$1.new" && mv -f "$1.new" "$1"' "$@"
 }
 
 # Values may contain any character. Only root can read the file.

@@ -31,12 +31,7 @@ final class ResumedDownloadTest {
 
     @BeforeEach
     void serve() throws IOException {
-        Files.createDirectories(directory.resolve("units"));
-        for (String program : List.of("sync", "systemctl", "sleep")) {
-            ImageScript.write(directory.resolve("path/" + program), "#!/bin/sh\n");
-        }
-        ImageScript.write(directory.resolve("path/uname"), "#!/bin/sh\necho x86_64\n");
-        ImageScript.write(directory.resolve("path/id"), "#!/bin/sh\necho 0\n");
+        FakeInstallHost.create(directory);
         publish(BINARY);
         server = new UnreliableServer(directory.resolve("releases"));
     }
@@ -48,15 +43,10 @@ final class ResumedDownloadTest {
     }
 
     private Shell.Outcome install() {
-        return new Shell()
-                .with("PATH", directory.resolve("path") + ":" + System.getenv("PATH"))
+        return FakeInstallHost.shell(directory)
                 .with("no_proxy", "*")
                 .with("GITHUB_URL", server.url())
                 .with("INSTALL_K3S_VERSION", "next")
-                .with("INSTALL_K3S_BIN_DIR", directory.resolve("bin").toString())
-                .with("INSTALL_K3S_SYSTEMD_DIR", directory.resolve("units").toString())
-                .with("INSTALL_K3S_SYMLINK", "skip")
-                .with("INSTALL_K3S_SKIP_START", "true")
                 .run(
                         Duration.ofMinutes(1),
                         List.of(
@@ -67,7 +57,6 @@ final class ResumedDownloadTest {
     }
 
     private Path interruptedDownload() throws IOException {
-        Files.createDirectories(directory.resolve("bin"));
         server.breakAfter(1000);
         server.failFrom(1000);
         assertThat(install().expectFailure()).contains("run this again to resume");
@@ -82,8 +71,7 @@ final class ResumedDownloadTest {
     }
 
     @Test
-    void aDownloadContinuesWhileItMakesProgress() throws IOException {
-        Files.createDirectories(directory.resolve("bin"));
+    void aDownloadContinuesWhileItMakesProgress() {
         server.breakAfter(700);
 
         assertInstalls(BINARY);

@@ -2,7 +2,6 @@ package io.kvorum.e2e.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.e2e.fixture.ImageScript;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
 import java.io.IOException;
@@ -37,22 +36,14 @@ final class SignedReleaseTest {
 
     @BeforeEach
     void installTheFirstVersion() throws IOException {
-        ImageScript.write(directory.resolve("path/sync"), "#!/bin/sh\n");
-        ImageScript.write(directory.resolve("path/systemctl"), "#!/bin/sh\n");
-        ImageScript.write(directory.resolve("path/uname"), "#!/bin/sh\necho x86_64\n");
-        ImageScript.write(directory.resolve("path/id"), "#!/bin/sh\necho 0\n");
-        run("mkdir bin units; new_key key; publish v1; sign key; " + INSTALL).expectSuccess();
+        FakeInstallHost.create(directory);
+        run(" new_key key; publish v1; sign key; " + INSTALL).expectSuccess();
     }
 
     private Shell.Outcome run(String commands) {
-        return new Shell()
-                .with("PATH", directory.resolve("path") + ":" + System.getenv("PATH"))
+        return FakeInstallHost.shell(directory)
                 .with("DIST", Lab.repository().resolve("dist").toString())
                 .with("GITHUB_URL", directory.resolve("releases").toString())
-                .with("INSTALL_K3S_BIN_DIR", directory.resolve("bin").toString())
-                .with("INSTALL_K3S_SYSTEMD_DIR", directory.resolve("units").toString())
-                .with("INSTALL_K3S_SYMLINK", "skip")
-                .with("INSTALL_K3S_SKIP_START", "true")
                 .run(Duration.ofMinutes(1), List.of("sh", "-ec", FUNCTIONS + commands, directory.toString()));
     }
 
@@ -66,12 +57,11 @@ final class SignedReleaseTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "publish v2",
                 "publish v2; new_key other; sign other",
                 "publish v2; sign key; publish v2 changed",
-                "publish v2; sign key; : >releases/download/v2/sha256sum-amd64.txt.sig",
+                "publish v2; sign key; ln -sf /dev/zero releases/download/v2/sha256sum-amd64.txt.sig",
                 "publish v2; sign key; : >etc/release-key.pem",
-                "publish v2; ln -sf missing etc/release-key.pem"
+                "publish v2; sign key; ln -sf missing etc/release-key.pem"
             })
     void aVersionWithoutAValidSignatureChangesNothing(String commands) {
         run(commands).expectSuccess();
@@ -104,5 +94,31 @@ final class SignedReleaseTest {
         assertThat(run("publish v2; sign etc/release-key.pem").expectFailure()).contains("private EC or RSA key");
 
         assertThat(directory.resolve("releases/download/v2")).isDirectoryNotContaining("glob:**.sig");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"publish v2", "publish v2; sign key; : >releases/download/v2/sha256sum-amd64.txt.sig"})
+    void aMissingSignatureIsReportedAsMissing(String commands) {
+        run(commands).expectSuccess();
+
+        assertThat(run(INSTALL).expectFailure()).contains("the signature of v2 is missing");
+        assertThat(directory.resolve("bin/k3s")).hasContent("v1");
+        assertThat(directory.resolve("bin")).isDirectoryNotContaining("glob:**/.k3s.new*");
+    }
+
+    @Test
+    void anEndlessChecksumFileIsRejected() {
+        run("publish v2; sign key; ln -sf /dev/zero releases/download/v2/sha256sum-amd64.txt")
+                .expectSuccess();
+
+        assertThat(run(INSTALL).expectFailure()).contains("could not download");
+    }
+
+    @Test
+    void signingDoesNotChangeAHardLinkedCopy() {
+        run("cp -al releases linked; cp -a releases copied; new_key other; sign other")
+                .expectSuccess();
+
+        assertThat(run("diff -r linked copied").exitCode()).isZero();
     }
 }
