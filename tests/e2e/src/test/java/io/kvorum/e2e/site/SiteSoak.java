@@ -33,7 +33,7 @@ class SiteSoak {
     private static final Duration STABLE = Duration.ofSeconds(10);
 
     @RegisterExtension
-    private final Lab lab = new Lab("soak", "10.182.0", 3)
+    private final Lab lab = (IS_HARDENED ? new Lab("hard", "10.182.1", 3) : new Lab("soak", "10.182.0", 3))
             .withLoopDisks()
             .withNetwork(IS_HARDENED ? NetworkShape.DUAL_WIREGUARD : NetworkShape.IPV4);
 
