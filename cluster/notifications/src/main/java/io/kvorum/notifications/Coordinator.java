@@ -76,7 +76,7 @@ final class Coordinator {
         lastCheck = run.uptime().get();
         damper.observe(status, lastCheck);
         peers.forEach(this::merge);
-        if (peers.stream().anyMatch(peer -> peer.runId().equals(peerRuns.get(peer.server())))) {
+        if (peers.stream().anyMatch(peer -> hasKeptSiteRunning(peer, status))) {
             channels.values().forEach(channel -> channel.hasUnreportedOutage = false);
         }
         channels.forEach((id, channel) -> {
@@ -92,6 +92,14 @@ final class Coordinator {
                             .map(ClusterStatus.Server::name)
                             .toList());
         }
+    }
+
+    /** A witness runs no pods, and has the same run ID after each start. */
+    private boolean hasKeptSiteRunning(PeerState peer, ClusterStatus status) {
+        return peer.runId().equals(peerRuns.get(peer.server()))
+                && status.servers().stream()
+                        .noneMatch(server -> server.name().equals(peer.server())
+                                && server.role().equals("witness"));
     }
 
     private static List<Candidate> candidates(String receiverId, List<PeerState> peers) {

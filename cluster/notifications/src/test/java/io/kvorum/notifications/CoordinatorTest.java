@@ -104,6 +104,18 @@ class CoordinatorTest {
     }
 
     @Test
+    void aWitnessDoesNotHideTheOutageOfAllServers() {
+        site.witnesses.add("h3");
+        site.withoutFlag.add("h3");
+        startAll();
+        List.of("h1", "h2").forEach(site::powerOff);
+        List.of("h1", "h2").forEach(site::start);
+        site.runFor(100);
+
+        assertThat(site.changes()).containsExactly("+SiteOutage");
+    }
+
+    @Test
     void longShutdownIsReportedDespiteAnotherRestart() {
         startAll();
         SimulatedSite.SERVERS.forEach(site::stop);

@@ -23,6 +23,7 @@ final class SimulatedSite {
     final List<HealthProblem> problems = new ArrayList<>();
     final Set<String> withoutFlag = new TreeSet<>();
     final Set<String> withoutUplink = new TreeSet<>();
+    final Set<String> witnesses = new TreeSet<>();
     final Set<String> isolated = new TreeSet<>();
     Predicate<Notification> isRejected = _ -> false;
 
@@ -129,7 +130,13 @@ final class SimulatedSite {
                 new ClusterStatus.Quorum(reachable.size() >= 2, null, 3, reachable.size(), 0),
                 SERVERS.stream()
                         .map(each -> new ClusterStatus.Server(
-                                each, each, "follower", reachable.contains(each), null, null, null))
+                                each,
+                                each,
+                                witnesses.contains(each) ? "witness" : "follower",
+                                reachable.contains(each),
+                                null,
+                                null,
+                                null))
                         .toList(),
                 List.of(),
                 new ClusterStatus.Datastore("etcd", null, null),

@@ -70,6 +70,12 @@ public final class Receiver implements AutoCloseable {
         return false;
     }
 
+    boolean knowsOfSiteOutageAfter(Instant instant) {
+        return notifications.stream()
+                .anyMatch(
+                        each -> each.event().equals("outage") && each.received().isAfter(instant));
+    }
+
     @Override
     public void close() {
         server.stop(0);

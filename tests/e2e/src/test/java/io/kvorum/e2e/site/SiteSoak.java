@@ -111,6 +111,12 @@ class SiteSoak {
             }
             awaitRecovery(client);
             checkNotifications(client, start, receiver);
+            if (fault.kind() == Fault.Kind.POWER_ALL) {
+                Await.until(
+                        "the notification of the site's outage",
+                        NOTIFICATION_LIMIT,
+                        () -> receiver.knowsOfSiteOutageAfter(start));
+            }
             Site.HOSTS.forEach(host -> usage.sample(site, host));
         } catch (AssertionError | RuntimeException e) {
             report(fault + ": " + e);
