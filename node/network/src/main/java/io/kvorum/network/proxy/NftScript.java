@@ -71,11 +71,13 @@ final class NftScript {
     static NftRuleset ruleset(NftTable table) {
         SortedMap<String, ElementSet> sets = new TreeMap<>();
         KEYS.forEach((name, key) -> sets.put(name, new ElementSet("type " + key + " : verdict", table.map(name))));
+        // The kernel limits a dynamic set to 65,535 elements. If the script states that size, it allocates 2 MiB at
+        // once.
         table.affinitySets()
                 .forEach((name, seconds) -> sets.put(
                         name,
                         new ElementSet(
-                                "type ipv4_addr; flags dynamic,timeout; size 65535; timeout " + seconds + "s",
+                                "type ipv4_addr; flags dynamic,timeout; timeout " + seconds + "s",
                                 Collections.emptySortedMap())));
         SortedMap<String, List<String>> chains = new TreeMap<>(table.chains());
         chains.putAll(HOOKS);

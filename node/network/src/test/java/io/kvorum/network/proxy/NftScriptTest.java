@@ -162,6 +162,15 @@ class NftScriptTest {
     }
 
     @Test
+    void anAffinitySetIsBoundedWithoutBeingPreallocated() {
+        assumeTrue(canMakeNamespaces(), "this machine cannot make network namespaces");
+        String script = NftScript.whole(table(WEB));
+
+        assertThat(script).doesNotContain("size ");
+        assertThat(loaded(List.of(script))).contains("65535");
+    }
+
+    @Test
     void thousandServicesLoadQuicklyAndAddingOneIsFaster() {
         assumeTrue(canMakeNamespaces(), "this machine cannot make network namespaces");
         List<ServicePortRules> many = new ArrayList<>(
