@@ -1,12 +1,16 @@
 package io.kvorum.kubelet.containerd;
 
+import io.kvorum.network.Command;
+import io.kvorum.network.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -17,9 +21,11 @@ public final class NodePrograms {
     private static final String CONTAINERD = "containerd";
     private static final List<String> RUNTIME = List.of(CONTAINERD, "containerd-shim-runc-v2");
     private static final List<String> CNI_PLUGINS = List.of("bridge", "host-local", "loopback", "portmap");
+    private static final List<String> NFT = List.of("nft");
+    private static final Pattern NEWER_NFT = Pattern.compile("nftables v(1\\.[1-9]|[2-9])");
     private static final List<List<String>> TOOLS = List.of(
             List.of("runc"),
-            List.of("nft"),
+            NFT,
             List.of("iptables", "iptables-save", "iptables-restore"),
             List.of("ip6tables", "ip6tables-save", "ip6tables-restore"),
             List.of("ip"),
@@ -147,7 +153,22 @@ public final class NodePrograms {
     }
 
     private Optional<Path> select(List<String> group) {
-        return withAll(group, candidates(PROGRAM_DIRECTORIES, "bin")).findFirst();
+        Optional<Path> required =
+                prefersBundled && group.equals(NFT) ? onHost("nft").filter(NodePrograms::isNewerNft) : Optional.empty();
+        return required.map(nft -> nft.resolveSibling(""))
+                .or(() -> withAll(group, candidates(PROGRAM_DIRECTORIES, "bin")).findFirst());
+    }
+
+    /** The bundled nft 1.0 can crash if any table of the host has a set that a later version has created. */
+    private static boolean isNewerNft(Path nft) {
+        try {
+            return NEWER_NFT
+                    .matcher(Command.of(Duration.ofMinutes(1), nft.toString(), "--version")
+                            .runOrThrow())
+                    .lookingAt();
+        } catch (CommandFailed _) {
+            return false;
+        }
     }
 
     private Stream<Path> candidates(List<String> ofHost, String ofBundle) {

@@ -10,6 +10,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeProgramsTest {
     private static final String RUNTIME = "containerd containerd-shim-runc-v2 ctr";
@@ -56,6 +58,15 @@ class NodeProgramsTest {
         assertThat(programs(false).tools()).contains(host.resolve("usr/bin/nft"), bundle.resolve("bin/runc"));
         assertThat(programs(true).containerd().version()).isEqualTo(new ContainerdVersion(2, 1));
         assertThat(programs(true).tools()).allMatch(tool -> tool.startsWith(bundle));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.9.8, false", "1.0.9, false", "1.1.3, true", "2.0.0, true"})
+    void aNewerNftOfTheHostIsAlwaysUsed(String version, boolean isUsed) throws IOException {
+        provide(host.resolve("usr/sbin"), "nft", "");
+        Path nft = Files.writeString(host.resolve("usr/sbin/nft"), "#!/bin/sh\necho nftables v" + version);
+
+        assertThat(programs(true).tools()).contains(isUsed ? nft : bundle.resolve("bin/nft"));
     }
 
     @Test
