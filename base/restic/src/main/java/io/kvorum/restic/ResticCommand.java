@@ -45,6 +45,7 @@ public final class ResticCommand {
     private Runnable check = () -> {};
     private String input = "";
     private int niceness = 10;
+    private boolean retriesCrash;
 
     ResticCommand(Restic restic, List<String> arguments) {
         this.restic = restic;
@@ -86,6 +87,12 @@ public final class ResticCommand {
         return this;
     }
 
+    /** Runs restic once more if it crashes. */
+    public ResticCommand retryingCrash() {
+        retriesCrash = true;
+        return this;
+    }
+
     public ResticCommand atNormalPriority() {
         niceness = 0;
         return this;
@@ -101,10 +108,11 @@ public final class ResticCommand {
         try {
             runOnce();
         } catch (ResticFailed e) {
-            if (e.exitCode() != ResticFailed.LOCKED) {
+            if (e.exitCode() == ResticFailed.LOCKED) {
+                restic.command("unlock").runOnce();
+            } else if (!retriesCrash || e.exitCode() != ResticFailed.CRASHED) {
                 throw e;
             }
-            restic.command("unlock").runOnce();
             runOnce();
         }
     }

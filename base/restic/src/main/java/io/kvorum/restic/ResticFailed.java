@@ -6,6 +6,7 @@ import io.kvorum.model.EnvironmentFailed;
 public final class ResticFailed extends EnvironmentFailed {
     private static final int FATAL = 1;
     private static final int NO_REPOSITORY = 10;
+    static final int CRASHED = 2;
     public static final int INCOMPLETE = 3;
     public static final int LOCKED = 11;
     public static final int WRONG_PASSWORD = 12;

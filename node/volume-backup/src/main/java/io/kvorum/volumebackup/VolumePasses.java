@@ -49,7 +49,8 @@ final class VolumePasses {
                     FileTime.from(Files.getLastModifiedTime(marker).toInstant().minusSeconds(1)));
             HostCommand.sync(directory);
             long start = System.nanoTime();
-            liveSnapshot = run(command(restic), true);
+            // restic 0.18.0 crashes if a pod deletes a directory just before restic lists it.
+            liveSnapshot = run(command(restic).retryingCrash(), true);
             markRecentFiles();
             if (System.nanoTime() - start < SHORT_PASS.toNanos()) {
                 break;
