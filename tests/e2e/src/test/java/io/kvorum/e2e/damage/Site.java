@@ -93,6 +93,12 @@ final class Site {
             // Images that are not synced yet would be imported again after every boot.
             Path synced = files().path("/var/lib/rancher/k3s/agent/containerd/images-on-disk");
             retry(SETUP_LIMIT, () -> assertThat(synced).content().contains("sha256:"));
+            if (setup == Setup.ETCD) {
+                retry(
+                        SETUP_LIMIT,
+                        () -> assertThat(files().path(HostFiles.SERVER + "/notification-state"))
+                                .exists());
+            }
             if (setup == Setup.SQLITE) {
                 checkpoint();
             }
@@ -242,6 +248,10 @@ final class Site {
         if (setup.hasEtcd()) {
             // Truncates the Raft log, as in a cluster that has run for some time.
             command.add("--etcd-arg=snapshot-count=100");
+        }
+        if (setup == Setup.ETCD) {
+            // These features have files of their own. Nothing listens on the port, so notifications stay queued.
+            command.addAll(List.of("--flannel-backend=wireguard-native", "--notify-url=http://127.0.0.1:9/"));
         }
         if (!host.equals(firstServer)) {
             command.addAll(List.of("--server=https://" + lab.address(firstServer) + ":6443", "--token=" + token));
