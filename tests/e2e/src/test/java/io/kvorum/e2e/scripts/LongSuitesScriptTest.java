@@ -52,6 +52,24 @@ final class LongSuitesScriptTest extends ScriptFixture {
     }
 
     @Test
+    void aConcurrentRunSharesTheBuildAndOmitsTheRunningSuite() throws IOException {
+        program("dev", "echo \"$*\" >>runs; [ $1 != good ] || tests/check/all good bad || true");
+
+        assertThat(run("tests/check/all good bad").expectSuccess()).contains("good: omitted, because another");
+        assertThat(runs()).containsExactly("build", "good 1", "bad");
+    }
+
+    @Test
+    void aConcurrentRunOfOtherSourcesIsRejected() throws IOException {
+        program(
+                "dev",
+                "echo \"$*\" >>runs; [ $1 != good ] || { sed -i s/aaaa/bbbb/ dist/version; ! tests/check/all bad; }");
+
+        assertThat(run("tests/check/all good").expectSuccess()).contains("has built other sources");
+        assertThat(runs()).containsExactly("build", "good 1");
+    }
+
+    @Test
     void anUnknownSuiteIsRejected() {
         assertThat(run("tests/check/all other").expectFailure()).contains("the suites are: good bad absent");
     }
