@@ -1,7 +1,7 @@
 package io.kvorum.e2e.install;
 
-import io.kvorum.e2e.fixture.Shell;
 import io.kvorum.e2e.fixture.ImageScript;
+import io.kvorum.e2e.fixture.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
