@@ -70,6 +70,14 @@ final class LongSuitesScriptTest extends ScriptFixture {
     }
 
     @Test
+    void eachSuiteGetsItsNameForItsReports() throws IOException {
+        program("dev", "[ $1 = build ] || echo $KVORUM_SUITE >>runs");
+
+        run("tests/check/all good bad").expectSuccess();
+        assertThat(runs()).containsExactly("good", "bad");
+    }
+
+    @Test
     void anUnknownSuiteIsRejected() {
         assertThat(run("tests/check/all other").expectFailure()).contains("the suites are: good bad absent");
     }
