@@ -168,6 +168,16 @@ final class UpgradeScriptTest {
     }
 
     @Test
+    void anOversizedSignatureIsNotDownloaded() throws IOException {
+        node("older", "v1.36.0+kvorum1");
+        sign(WANTED);
+        shell(release, "head -c 1M /dev/urandom >>sha256sum-amd64.txt.sig");
+
+        assertThat(upgrade().expectFailure()).contains("could not download the signature");
+        assertThat(program.getParent()).isDirectoryNotContaining("glob:**/.k3s.new*");
+    }
+
+    @Test
     void aSignedReleaseIsRejectedUnderAnotherName() throws IOException {
         node("older", "v1.36.0+kvorum1");
         sign("v1.35.0+kvorum1");

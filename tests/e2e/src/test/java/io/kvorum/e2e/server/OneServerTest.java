@@ -61,6 +61,15 @@ class OneServerTest {
     }
 
     @Test
+    void theTlsLibraryIsLoadedFromOutsideTheJavaRuntime() {
+        etcdctl(Distribution.command("etcdctl"), "endpoint", "health");
+
+        assertThat(lab.exec("h1", SOON, "sh", "-c", "grep tcnative /proc/$(cat /run/lab/kvorum.pid)/maps")
+                        .expectSuccess())
+                .contains("/lib/native/");
+    }
+
+    @Test
     void nodeReportsItsProviderAndStartupArgumentsAsInK3s() {
         assertThat(server.kubectl("get", "node", "h1", "-o", "jsonpath={.spec.providerID}"))
                 .isEqualTo("k3s://h1");
