@@ -48,6 +48,12 @@ class SiteUpgradeTest {
             site.awaitComplete();
             for (Target target : Target.values()) {
                 System.out.printf("upgrade of %s, outages of %s: %s%n", host, target, client.outages(target, start));
+                // A node's pods have no cluster DNS while its process restarts.
+                if (target != Target.DNS) {
+                    assertThat(client.outages(target, start))
+                            .as("outages of %s", target)
+                            .isEmpty();
+                }
             }
         }
     }
