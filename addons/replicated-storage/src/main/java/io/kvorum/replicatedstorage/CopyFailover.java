@@ -176,10 +176,13 @@ final class CopyFailover {
                         .filter(NodeState::isReady)
                         .isPresent()
                 && volume.ownerReport().isMounted();
+        // A node that has just failed is still Ready, so it can be selected for a copy that it never creates.
+        boolean isUncreated = peer.state() == Copy.State.NEW && !NodeState.isReady(node.get());
         return !isUseful
                 && hasOwner
                 && !settings.replaceAfter().isZero()
-                && hasLasted("away " + peer.id(), settings.replaceAfter());
+                && (hasLasted("away " + peer.id(), settings.replaceAfter())
+                        || (isUncreated && hasLasted("uncreated " + peer.id(), ABSENCE)));
     }
 
     /** A condition's time starts again after a run that does not ask for it. */

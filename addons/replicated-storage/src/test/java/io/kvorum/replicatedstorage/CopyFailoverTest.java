@@ -96,9 +96,9 @@ class CopyFailoverTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"down, 30", "deleted, 1"})
-    void anAbsentCopyIsReplacedOnANodeWithSpace(String node, int minutes) {
-        ReplicatedVolume volume = volume("a", node, Copy.State.STALE);
+    @CsvSource({"down, STALE, 30", "deleted, STALE, 1", "down, NEW, 1", "full, NEW, 30"})
+    void anAbsentCopyIsReplacedOnANodeWithSpace(String node, Copy.State state, int minutes) {
+        ReplicatedVolume volume = volume("a", node, state);
         after(0, volume);
 
         assertThat(after(minutes - 1, volume).replacement()).isNull();
