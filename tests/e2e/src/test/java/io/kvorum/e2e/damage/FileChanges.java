@@ -22,9 +22,8 @@ record FileChanges(Map<String, String> intact, Map<String, String> damaged, Map<
         return isSame(damaged, after, file) && !isSame(intact, after, file);
     }
 
-    /** A WireGuard key with a changed bit is often another valid key, whose public key the node publishes at its start. */
     boolean lacksRepair(String file) {
-        return !file.endsWith("/wireguard.key") && USED_LATER.matcher(file).find() && isStillDamaged(file);
+        return USED_LATER.matcher(file).find() && isStillDamaged(file);
     }
 
     List<String> replacedIdentity() {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.e2e.fixture.Lab;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -136,7 +138,7 @@ final class Matrix {
     private void judgeStart(List<Case> batch, FileChanges changes) throws IOException {
         for (Case each : batch) {
             String file = locate(each, changes.intact());
-            if (changes.lacksRepair(file)) {
+            if (changes.lacksRepair(file) && !isValidWireGuardKey(file)) {
                 fail(each, "started, but left the file damaged");
             } else {
                 decide(each, changes.isStillDamaged(file) ? Report.Result.STARTED : Report.Result.REPAIRED, "");
@@ -145,6 +147,16 @@ final class Matrix {
         if (setup == Setup.THREE) {
             advanceBaseline(batch, changes);
         }
+    }
+
+    /** A key with a changed bit is often another valid key, whose public key the node publishes at its start. */
+    private boolean isValidWireGuardKey(String file) throws IOException {
+        Path path = site.files().path(file);
+        return path.endsWith("wireguard.key")
+                && Files.exists(path)
+                && Files.readString(path, StandardCharsets.ISO_8859_1)
+                        .strip()
+                        .matches("[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=");
     }
 
     /** The peers keep running, so the member must keep the log and the votes that it has acknowledged to them. */
