@@ -3,14 +3,15 @@ package io.kvorum.e2e.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.e2e.fixture.ImageScript;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,26 +22,24 @@ final class InstallSyncTest {
     @TempDir
     private Path directory;
 
-    private void provide(String program, String does) throws IOException {
-        Path file = directory.resolve(program);
-        Files.createDirectories(file.getParent());
-        Files.writeString(file, "#!/bin/sh\n" + does + "\n");
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+    @BeforeEach
+    void createHost() throws IOException {
+        FakeInstallHost.create(directory);
     }
 
-    /** @return the installed files at each sync, and the systemctl commands */
-    private String install(Shell variables) throws IOException {
+    private void provide(String program, String commands) throws IOException {
+        ImageScript.write(directory.resolve(program), "#!/bin/sh\n" + commands + "\n");
+    }
+
+    /** @return the installed files at each sync of all file systems, and the systemctl commands */
+    private String install(Shell shell) throws IOException {
         Path order = directory.resolve("order");
-        Files.createDirectories(directory.resolve("units"));
-        provide("path/sync", "ls -A " + directory.resolve("units") + " " + directory.resolve("bin") + " >>" + order);
+
+        provide(
+                "path/sync",
+                "[ $# != 0 ] || ls -A " + directory.resolve("units") + " " + directory.resolve("bin") + " >>" + order);
         provide("path/systemctl", "echo \"systemctl $1\" >>" + order);
-        variables
-                .with("PATH", directory.resolve("path") + ":" + System.getenv("PATH"))
-                .with("INSTALL_K3S_BIN_DIR", directory.resolve("bin").toString())
-                .with("INSTALL_K3S_SYSTEMD_DIR", directory.resolve("units").toString())
-                .with("INSTALL_K3S_SYMLINK", "skip")
-                .with("INSTALL_K3S_SKIP_START", "true")
-                .run(
+        shell.run(
                         Duration.ofMinutes(1),
                         List.of(
                                 "dash",
@@ -55,7 +54,7 @@ final class InstallSyncTest {
     void allFilesAreOnTheDiskBeforeTheServiceIsEnabled() throws IOException {
         provide("bin/k3s", "");
 
-        assertThat(install(new Shell().with("INSTALL_K3S_SKIP_DOWNLOAD", "true")))
+        assertThat(install(FakeInstallHost.shell(directory).with("INSTALL_K3S_SKIP_DOWNLOAD", "true")))
                 .containsSubsequence("k3s-uninstall.sh", "k3s.service", "k3s.service.env", "systemctl enable");
     }
 
@@ -65,15 +64,15 @@ final class InstallSyncTest {
             throws IOException {
         provide("path/" + program, "echo " + output);
 
-        assertThatThrownBy(() -> install(new Shell())).hasMessageContaining(message);
+        assertThatThrownBy(() -> install(FakeInstallHost.shell(directory))).hasMessageContaining(message);
 
-        assertThat(directory.resolve("bin")).doesNotExist();
+        assertThat(directory.resolve("bin")).isEmptyDirectory();
     }
 
     @Test
     void aNewBinaryIsSyncedBeforeItReplacesTheOldOne() throws IOException {
         provide("bin/k3s", "");
-        provide("path/uname", "echo x86_64");
+
         provide("releases/download/next/k3s", "echo next");
         new Shell()
                 .run(
@@ -85,7 +84,7 @@ final class InstallSyncTest {
                                 directory.resolve("releases/download/next").toString()))
                 .expectSuccess();
 
-        assertThat(install(new Shell()
+        assertThat(install(FakeInstallHost.shell(directory)
                         .with("GITHUB_URL", directory.resolve("releases").toString())
                         .with("INSTALL_K3S_VERSION", "next")))
                 .containsSubsequence(".k3s.new", "k3s.service", "systemctl enable");

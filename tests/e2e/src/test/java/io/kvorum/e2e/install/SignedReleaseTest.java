@@ -37,7 +37,7 @@ final class SignedReleaseTest {
     @BeforeEach
     void installTheFirstVersion() throws IOException {
         FakeInstallHost.create(directory);
-        run(" new_key key; publish v1; sign key; " + INSTALL).expectSuccess();
+        run("new_key key; publish v1; sign key; " + INSTALL).expectSuccess();
     }
 
     private Shell.Outcome run(String commands) {
@@ -97,7 +97,12 @@ final class SignedReleaseTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"publish v2", "publish v2; sign key; : >releases/download/v2/sha256sum-amd64.txt.sig"})
+    @ValueSource(
+            strings = {
+                "publish v2",
+                "publish v2; ln -sf missing etc/release-key.pem",
+                "publish v2; sign key; : >releases/download/v2/sha256sum-amd64.txt.sig"
+            })
     void aMissingSignatureIsReportedAsMissing(String commands) {
         run(commands).expectSuccess();
 
