@@ -54,7 +54,7 @@ class ClusterAlertsTest {
             """;
 
     @RegisterExtension
-    private static final Lab lab = new Lab("alerts", "10.134.0", 4);
+    private static final Lab lab = new Lab("alerts", "10.94.2", 4);
 
     private static final ServerCluster cluster = new ServerCluster(lab, flags());
     private static final LabPrometheus prometheus = new LabPrometheus(lab, "h4");

@@ -28,7 +28,7 @@ class ControlPlaneMetricsTest {
     private static final String STANDING_BY = "leader_election_master_status{name=\"kube-scheduler\"} 0";
 
     @RegisterExtension
-    private static final Lab lab = new Lab("ha", "10.94.0", 2);
+    private static final Lab lab = new Lab("health", "10.94.1", 2);
 
     private static final ServerCluster cluster = new ServerCluster(lab);
 

@@ -33,7 +33,7 @@ class SelfHealingTest {
     private static final String SELDOM = "--etcd-snapshot-restore-test-interval=1h";
 
     @RegisterExtension
-    private static final Lab lab = new Lab("ha", "10.94.0", 2);
+    private static final Lab lab = new Lab("health", "10.94.1", 2);
 
     private static final ServerCluster cluster =
             new ServerCluster(lab, List.of("--secrets-encryption", "--etcd-arg=quota-backend-bytes=90000000"));

@@ -24,7 +24,7 @@ final class StatusTest {
     private static final int UNAVAILABLE = 4;
 
     @RegisterExtension
-    private static final Lab lab = new Lab("ha", "10.94.0", 3);
+    private static final Lab lab = new Lab("health", "10.94.1", 3);
 
     private final ServerCluster cluster = new ServerCluster(lab).withTraefik();
 

@@ -60,6 +60,15 @@ final class LongSuitesScriptTest extends ScriptFixture {
     }
 
     @Test
+    void onlyOneSuiteAtATimeUsesTheReleaseDirectory() throws IOException {
+        write("tests/check/suites", "vm ; vm ; a\npages ; pages ; b\ngood ; good ; c\n");
+        program("dev", "echo $1 >>runs; [ $1 != vm ] || ! tests/check/all pages good");
+
+        assertThat(run("tests/check/all").expectSuccess()).contains("pages: omitted, because a suite of another");
+        assertThat(runs()).containsExactly("build", "vm", "good", "pages");
+    }
+
+    @Test
     void aConcurrentRunOfOtherSourcesIsRejected() throws IOException {
         program(
                 "dev",
