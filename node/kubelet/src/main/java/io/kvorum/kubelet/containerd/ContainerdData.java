@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,6 +15,7 @@ import org.slf4j.LoggerFactory;
 final class ContainerdData {
     private static final Logger LOG = LoggerFactory.getLogger(ContainerdData.class);
     private static final String SNAPSHOTTER = "io.containerd.snapshotter.v1.";
+    private static final Pattern SNAPSHOT_ID = Pattern.compile("\\d{1,18}");
 
     private final NodePaths paths;
     private final Path root;
@@ -39,6 +41,28 @@ final class ContainerdData {
             reset(database(), removeContainers);
         } else if (isDamaged(layers, snapshotter.resolve("snapshots"))) {
             reset(layers, removeContainers);
+        } else {
+            removeUnrecordedSnapshot(layers);
+        }
+    }
+
+    /**
+     * The snapshotter creates a snapshot's directory before it commits the ID. After a crash in between, it assigns that ID again, and
+     * every new container and image layer fails because the directory exists.
+     */
+    private void removeUnrecordedSnapshot(Path layers) throws IOException {
+        Path snapshots = snapshotter.resolve("snapshots");
+        long highestId = Directories.names(snapshots).stream()
+                .filter(SNAPSHOT_ID.asMatchPredicate())
+                .mapToLong(Long::parseLong)
+                .max()
+                .orElse(0);
+        if (highestId > 0 && highestId == BoltFile.sequence(layers, "v1", "snapshots") + 1) {
+            Path directory = snapshots.resolve(Long.toString(highestId));
+            LOG.atWarn()
+                    .addKeyValue("directory", directory)
+                    .log("removing a snapshot that containerd did not finish creating");
+            Directories.delete(directory);
         }
     }
 

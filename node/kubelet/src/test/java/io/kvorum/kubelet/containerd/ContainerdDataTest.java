@@ -3,8 +3,12 @@ package io.kvorum.kubelet.containerd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cri.ImageRecords;
+import io.kvorum.files.Directories;
 import io.kvorum.kubelet.config.NodePaths;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -16,6 +20,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ContainerdDataTest {
     /** The digest of {@code {}}. */
@@ -66,6 +72,52 @@ class ContainerdDataTest {
         data.repair(() -> resets++);
 
         assertThat(resets).isEqualTo(3);
+    }
+
+    /** A snapshotter's database, whose root is page 3. */
+    private static byte[] layers(long lastId) {
+        ByteBuffer file = ByteBuffer.wrap(database()).order(ByteOrder.nativeOrder());
+        if (lastId > 0) {
+            putBucket(file, 3, "v1", 2, 0);
+            putBucket(file, 2, "snapshots", 0, lastId);
+        }
+        return file.array();
+    }
+
+    private static void putBucket(ByteBuffer file, int page, String name, long rootPage, long sequence) {
+        file.position(page * 4096);
+        file.putLong(page).putShort((short) 2).putShort((short) 1).putInt(0);
+        file.putInt(1).putInt(16).putInt(name.length()).putInt(16);
+        file.put(name.getBytes(StandardCharsets.UTF_8)).putLong(rootPage).putLong(sequence);
+    }
+
+    private List<String> snapshotsAfterRepair(byte[] layers, String names) throws IOException {
+        Path snapshots = paths.containerdRoot().resolve("io.containerd.snapshotter.v1.overlayfs/snapshots");
+        for (String name : names.split(" ", -1)) {
+            Files.createDirectories(snapshots.resolve(name).resolve("fs"));
+        }
+        Files.write(data.database(), database());
+        Files.write(snapshots.resolveSibling("metadata.db"), layers);
+        data.repair(() -> resets++);
+        return Directories.names(snapshots).stream().sorted().toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, 9 10, 9", "0, 1 new-7, new-7", "9, 8 9, 8 9", "9, 5, 5", "1, 1 2 3, 1 2 3"})
+    void onlyALastSnapshotWithTheNextIdIsRemoved(long lastId, String before, String after) throws IOException {
+        assertThat(snapshotsAfterRepair(layers(lastId), before)).containsExactly(after.split(" ", -1));
+    }
+
+    @Test
+    void damagedBucketsRemoveNoSnapshot() throws IOException {
+        for (int offset = 0; offset < 64; offset++) {
+            for (int page : List.of(2, 3)) {
+                byte[] layers = layers(9);
+                layers[page * 4096 + offset] = -1;
+
+                assertThat(snapshotsAfterRepair(layers, "1 9")).containsExactly("1", "9");
+            }
+        }
     }
 
     @Test

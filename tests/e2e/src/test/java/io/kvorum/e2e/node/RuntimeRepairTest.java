@@ -91,6 +91,18 @@ class RuntimeRepairTest {
     }
 
     @Test
+    void aSnapshotDirectoryWithoutARecordDoesNotBlockNewSnapshots() {
+        String prepare = Distribution.program("ctr") + " snapshots prepare ";
+        run(prepare + "recorded");
+        String before = run(PROCESSES);
+
+        restartAfter("cd *.overlayfs/snapshots; mkdir -p $(($(ls | sort -n | tail -n 1) + 1))/{fs,work}");
+
+        run(prepare + "next");
+        assertThat(run(PROCESSES)).isEqualTo(before);
+    }
+
+    @Test
     void theControlPlaneRunsWhileContainerdIsSlowToStart() {
         stop();
         // containerd waits for this lock.
