@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,39 +25,58 @@ class SiteUpgradeTest {
 
     private final Site site = new Site(lab);
 
-    @Test
-    void upgradeMovesNoPodAndLeavesOneHolderOfTheVirtualIp() {
+    @BeforeEach
+    void installThePreviousRelease() {
         String previous = System.getenv("KVORUM_PREVIOUS");
         assumeTrue(previous != null, "run ./dev site-upgrade");
         site.cluster().useDistribution(Path.of(previous));
         site.cluster().form(Site.HOSTS);
         site.deploy();
         site.awaitComplete();
-        List<Pod> before = applicationPods();
-
         site.cluster().useDistribution(Distribution.DIRECTORY);
         site.cluster().addFlag("--edge-failover");
-        for (String host : Site.HOSTS.reversed()) {
-            upgrade(host);
+    }
 
+    @Test
+    void upgradeMovesNoPodAndLeavesOneHolderOfTheVirtualIp() {
+        List<Pod> before = applicationPods();
+
+        for (String host : Site.HOSTS.reversed()) {
+            // A node's pods have no cluster DNS while its process restarts.
+            assertAvailable(
+                    EnumSet.complementOf(EnumSet.of(Target.DNS)), "restart of " + host, () -> site.restart(host));
             assertThat(applicationPods()).isEqualTo(before);
         }
     }
 
-    private void upgrade(String host) {
+    @Test
+    void noRequestFailsIfThePodsThatLookUpNamesAreDrainedFirst() {
+        site.retry("patch", "deployment", "web", "-p", """
+    spec: {template: {spec: {containers: [{name: main, lifecycle: {preStop: {exec: {command: [sleep, '5']}}}}]}}}
+    """);
+        site.retry("rollout", "status", "deployment/web", "--timeout=20s");
+        site.awaitComplete();
+
+        for (String host : Site.HOSTS.reversed()) {
+            assertAvailable(EnumSet.allOf(Target.class), "drain and restart of " + host, () -> {
+                site.retry("drain", host, "--pod-selector=app=web");
+                site.restart(host);
+                site.retry("uncordon", host);
+            });
+        }
+    }
+
+    private void assertAvailable(Set<Target> targets, String name, Runnable step) {
         Instant start = InstantSource.system().instant();
         try (var client = new Client(site.virtualIp(), Duration.ofMillis(250), Duration.ofSeconds(3))) {
-            site.restart(host);
+            step.run();
             site.awaitComplete();
             for (Target target : Target.values()) {
-                System.out.printf("upgrade of %s, outages of %s: %s%n", host, target, client.outages(target, start));
-                // A node's pods have no cluster DNS while its process restarts.
-                if (target != Target.DNS) {
-                    assertThat(client.outages(target, start))
-                            .as("outages of %s", target)
-                            .isEmpty();
-                }
+                System.out.printf("%s, outages of %s: %s%n", name, target, client.outages(target, start));
             }
+            assertThat(targets)
+                    .allSatisfy(
+                            target -> assertThat(client.outages(target, start)).isEmpty());
         }
     }
 
