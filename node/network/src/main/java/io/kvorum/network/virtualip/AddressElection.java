@@ -142,9 +142,11 @@ final class AddressElection {
 
     /** Returns the foreign host that has been answering for too long to be a killed server. */
     Optional<Mac> foreignHost() {
-        return hasForeignAnsweredFor(PEER_RETENTION)
-                ? Optional.ofNullable(foreign).map(ForeignHost::mac)
-                : Optional.empty();
+        // A leader of an earlier release answers until about the time of the takeover.
+        return Optional.ofNullable(foreign)
+                .filter(_ -> hasForeignAnsweredFor(PEER_RETENTION))
+                .filter(host -> !isHolder() || host.lastAnswerAt() - roleSince >= FOREIGN_CONFIRMATION)
+                .map(ForeignHost::mac);
     }
 
     private void expire(long now) {

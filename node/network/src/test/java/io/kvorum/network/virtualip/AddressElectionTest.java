@@ -161,6 +161,23 @@ class AddressElectionTest {
     }
 
     @Test
+    void anEarlierReleaseThatHasReleasedTheAddressIsNoConflict() {
+        simulate((_, other) -> {
+            segment.foreign.answerProbes();
+            segment.foreign.announce();
+            segment.run(9000);
+            AddressElection election = Objects.requireNonNull(other.election);
+            assertThat(election.foreignHost()).isPresent();
+
+            segment.foreign.powerOff();
+            other.readiness = LEADER;
+
+            assertThat(holderAfter(500)).isEqualTo(other);
+            assertThat(election.foreignHost()).isEmpty();
+        });
+    }
+
+    @Test
     void withProxyArpTheLeaderHoldsTheAddressAndNamesTheHost() {
         simulate((_, other) -> {
             segment.foreign.answerProbes();
