@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -102,8 +103,13 @@ final class Site {
     }
 
     void deploy() {
+        deploy(UnaryOperator.identity());
+    }
+
+    void deploy(UnaryOperator<String> edit) {
         try {
-            String manifest = Files.readString(Lab.repository().resolve("tests/e2e/src/test/resources/site.yaml"));
+            String manifest =
+                    edit.apply(Files.readString(Lab.repository().resolve("tests/e2e/src/test/resources/site.yaml")));
             if (lab.network().families().contains(IpFamily.IPV6)) {
                 manifest = manifest.replace("listen 80;", "listen 80; listen [::]:80;")
                         .replace("10.43.0.10 valid=1s ipv6=off", "[fd43::a] valid=1s")
