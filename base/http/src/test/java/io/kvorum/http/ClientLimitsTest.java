@@ -14,6 +14,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,8 +85,19 @@ class ClientLimitsTest {
         Socket joining = connect();
         get(joining, "/ping");
 
-        for (int i = 0; i < 12; i++) {
-            resources.add(new Socket("127.0.0.1", port));
+        try (Selector closures = Selector.open()) {
+            for (int i = 0; i < 12; i++) {
+                SocketChannel silent = SocketChannel.open(new InetSocketAddress("127.0.0.1", port));
+                resources.add(silent);
+                silent.configureBlocking(false).register(closures, SelectionKey.OP_READ);
+            }
+            // Waits until only the four unauthenticated slots are in use. The server registers connections
+            // in any order, so late ones could displace the next client before it sends anything.
+            for (int open = 13; open > 4; ) {
+                int closed = closures.select(SelectionKey::cancel, 30_000);
+                assertThat(closed).isPositive();
+                open -= closed;
+            }
         }
 
         assertThat(get(connect(), "/ping")).startsWith("HTTP/1.1 200");
