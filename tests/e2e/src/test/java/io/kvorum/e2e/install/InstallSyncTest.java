@@ -63,10 +63,11 @@ final class InstallSyncTest {
     void unsupportedSystemIsRejectedBeforeAnythingIsWritten(String program, String output, String message)
             throws IOException {
         provide("path/" + program, "echo " + output);
+        Files.delete(directory.resolve("bin"));
 
         assertThatThrownBy(() -> install(FakeInstallHost.shell(directory))).hasMessageContaining(message);
 
-        assertThat(directory.resolve("bin")).isEmptyDirectory();
+        assertThat(directory.resolve("bin")).doesNotExist();
     }
 
     @Test
