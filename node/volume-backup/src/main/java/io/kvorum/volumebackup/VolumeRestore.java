@@ -13,12 +13,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
 /** Restores volumes. A directory appears only when it is complete, and its pods wait until then. Not thread-safe. */
 final class VolumeRestore {
+    /** A new replicated volume must be allocated and formatted, and then waits for its second copy. */
+    private static final Duration CREATION_TIMEOUT = Duration.ofMinutes(5);
+
     private final JobContext context;
 
     VolumeRestore(JobContext context) {
@@ -59,6 +63,7 @@ final class VolumeRestore {
 
     private void restore(List<NodeJob.Item> group) throws IOException, InterruptedException {
         for (NodeJob.Item item : group) {
+            context.host().roots().locate(Path.of(item.volume().path()), CREATION_TIMEOUT);
             if (!staged(item).isComplete() && mayWrite(item)) {
                 download(item);
             }

@@ -45,8 +45,13 @@ public record LocalPathRoots(Path standard, Supplier<Optional<ConfigMap>> config
 
     /** Finds the storage path of a volume's directory, and rejects symbolic links below that path. */
     public LocalPathDirectory locate(Path path) throws IOException {
+        return locate(path, Duration.ofSeconds(45));
+    }
+
+    /** @param mountTimeout how long to wait until a replicated volume is mounted on this node */
+    public LocalPathDirectory locate(Path path, Duration mountTimeout) throws IOException {
         if (path.startsWith(VolumePaths.LINKS)) {
-            ReplicatedMounts.await(path, Duration.ofSeconds(45));
+            ReplicatedMounts.await(path, mountTimeout);
             Path mount = Files.readSymbolicLink(Objects.requireNonNull(path.getParent()));
             return LocalPathDirectory.below(
                     mount.toString(), mount.resolve(VolumePaths.DATA).toString());

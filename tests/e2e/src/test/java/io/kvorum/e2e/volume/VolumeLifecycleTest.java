@@ -60,6 +60,21 @@ class VolumeLifecycleTest {
         assertThat(ledger.missing()).isEmpty();
     }
 
+    /** Delays the creation of a file system by more than the time for which a backup waits for a mount. */
+    private static void runWithSlowFormatting(String script) {
+        List.of("h2", "h3").forEach(host -> site.on(host, """
+                cp /usr/sbin/mke2fs /var/mkfs.ext4
+                printf '%s\\n' '#!/bin/sh' 'sleep 50' 'exec /var/mkfs.ext4 "$@"' >/var/slow-mkfs
+                chmod +x /var/slow-mkfs
+                mount --bind /var/slow-mkfs /usr/sbin/mke2fs
+                """));
+        try {
+            site.run(script);
+        } finally {
+            List.of("h2", "h3").forEach(host -> site.on(host, "umount --lazy /usr/sbin/mke2fs"));
+        }
+    }
+
     private static void drain() {
         String owner = site.owner();
         String peer = site.peer();
@@ -176,7 +191,7 @@ class VolumeLifecycleTest {
         site.inVolume("default/files", "echo changed >file");
 
         site.run("k3s backup restore --claim default/files --replace");
-        site.run("k3s backup restore --claim default/files --to-claim default/copy");
+        runWithSlowFormatting("k3s backup restore --claim default/files --to-claim default/copy");
 
         site.awaitState("default/copy", "Healthy");
         assertThat(List.of(site.inVolume("default/files", "cat file"), site.inVolume("default/copy", "cat file")))
@@ -280,7 +295,7 @@ class VolumeLifecycleTest {
     void aSiteBackupIsRestoredWithoutAnyCopy() {
         ledger.close();
         site.run(
-                "kubectl annotate pvc data-db-0 kvorum.io/backup-; kubectl delete pv -l '!kvorum.io/replicated'; k3s backup save");
+                "kubectl annotate pvc data-db-0 kvorum.io/backup-; kubectl delete pv --timeout 2m -l '!kvorum.io/replicated'; k3s backup save");
         List<String> hosts = List.of(site.owner(), site.peer());
         site.cluster.stop("h1");
         for (String host : hosts) {
