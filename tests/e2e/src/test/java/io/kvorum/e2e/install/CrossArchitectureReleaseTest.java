@@ -25,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
         disabledReason = "this machine is of the other architecture")
 final class CrossArchitectureReleaseTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
+    // Building a release needs much CPU time, which it shares with the clusters of other classes.
+    private static final Duration BUILD_LIMIT = Duration.ofMinutes(8);
     private static final String JAVA = System.getProperty("java.home");
 
     @TempDir
@@ -34,7 +36,7 @@ final class CrossArchitectureReleaseTest {
         List<String> command =
                 new ArrayList<>(List.of(Lab.repository().resolve("dist/release").toString(), "--arch", "arm64"));
         command.addAll(List.of(more));
-        return new Shell().with("JAVA_HOME", JAVA).run(LIMIT, command);
+        return new Shell().with("JAVA_HOME", JAVA).run(BUILD_LIMIT, command);
     }
 
     private String run(String... command) {
