@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
+import io.kvorum.e2e.fixture.ResultTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Arrays;
@@ -24,16 +25,16 @@ class TunnelBenchmark {
 
     @Test
     void throughput() throws IOException {
-        var page = new StringBuilder(
-                """
+        var page = new StringBuilder("""
                 # Pod-to-pod throughput
 
-                `./dev bench tunnels`: medians of %d alternating iperf3 runs of 3 s, between lab hosts that share %d CPUs, on Linux %s.
+                `./dev bench tunnels`: medians of %d alternating iperf3 runs of 3 s, between lab hosts that share the CPUs
+                (%s), on Linux %s.
                 The reference has the same bridge, tunnel and MTU, but no Kubernetes, connection tracking or firewall.
 
                 | backend | Kvorum | by hand | ratio |
                 |---|---|---|---|
-                """.formatted(RUNS, Runtime.getRuntime().availableProcessors(), System.getProperty("os.version")));
+                """.formatted(RUNS, ResultTable.cpus(), System.getProperty("os.version")));
         for (String backend : List.of("vxlan", "wireguard-native")) {
             page.append(measure(backend));
             lab.recreate();
