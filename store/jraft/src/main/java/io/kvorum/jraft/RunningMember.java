@@ -54,15 +54,12 @@ import io.kvorum.raft.MemberRemoved;
 import io.kvorum.raft.PeerTraffic;
 import io.kvorum.raft.StateMachine;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -244,8 +241,7 @@ final class RunningMember implements StateMachineDriver.Listener {
         NodeManager.getInstance().addAddress(name.getEndpoint());
         // Starts the listener in parallel with the JRaft node, because both mostly load classes. Until the node runs,
         // peers get an error response.
-        var listening = new FutureTask<Void>(this::listen, null);
-        Threads.startPlatform("peer-listen", listening);
+        var listening = ListenerStart.of(server, config.bind());
         try {
             if (!node.init(options)) {
                 throw new LogUnusable("could not start the Raft log in %s: %s".formatted(config.directory(), whyNot()));
@@ -254,7 +250,7 @@ final class RunningMember implements StateMachineDriver.Listener {
             commits.startWith(client);
             become(new Running());
             peerDiscovery.startWith(client, this::logAvailability);
-            await(listening);
+            listening.await();
         } catch (RuntimeException e) {
             become(new Closed());
             space.close();
@@ -263,30 +259,6 @@ final class RunningMember implements StateMachineDriver.Listener {
             throw e;
         }
         showMembers();
-    }
-
-    private static void await(FutureTask<Void> listening) {
-        try {
-            listening.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new LogUnusable("interrupted while starting the Raft log", e);
-        }
-    }
-
-    private void listen() {
-        try {
-            server.init(null);
-        } catch (UncheckedIOException e) {
-            throw new LogUnusable(
-                    "could not listen for other members on %s: %s"
-                            .formatted(
-                                    config.bind(),
-                                    e.getCause() == null ? e : e.getCause().getMessage()),
-                    e);
-        }
     }
 
     /** Returns false, and keeps the current state, if there is no such transition. */
@@ -530,6 +502,9 @@ final class RunningMember implements StateMachineDriver.Listener {
     public void leadershipChanged(Leadership now) {
         leadership = now;
         membersSeen();
+        if (now.leader() != null) {
+            client.leaderChanged(now.leader(), Duration.ofMillis(options.getElectionTimeoutMs()));
+        }
         if (now.isSelf()) {
             timers.execute(node::replicateToAll);
         }

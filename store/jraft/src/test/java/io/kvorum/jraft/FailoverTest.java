@@ -214,6 +214,22 @@ class FailoverTest {
     }
 
     @Test
+    void writeThatWasForwardedToAFrozenLeaderFailsAfterTheElection() {
+        // Repeated if the follower detects the failure before it forwards the write, or if the election is slow.
+        Eventually.until("a forwarded write fails because the leader changed", LONG, () -> {
+            Child frozen = leader();
+            Child follower = children.get(frozen.id % 3 + 1);
+            if (!follower.ask("write e" + names.incrementAndGet()).startsWith("acked")) {
+                return false;
+            }
+            frozen.freeze();
+            String result = follower.ask("write e" + names.incrementAndGet());
+            frozen.thaw();
+            return result.startsWith("refused Unknown") && result.contains("the leader changed");
+        });
+    }
+
+    @Test
     void frozenLeaderIsReplacedAndResumesAsAFollower() throws Exception {
         Child frozen = leader();
         var stop = new AtomicBoolean();

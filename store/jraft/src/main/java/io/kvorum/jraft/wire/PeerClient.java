@@ -227,6 +227,14 @@ public final class PeerClient implements RpcClient {
         links.values().forEach(link -> link.drop(reason));
     }
 
+    /**
+     * Fails the pending requests to former leaders once they are older than the timeout. A host that loses power does not close its
+     * connections, whereas a leader that has transferred its role still responds.
+     */
+    public void leaderChanged(MemberId leader, Duration timeout) {
+        links.values().forEach(link -> link.leaderChanged(leader, timeout));
+    }
+
     /** Redials the members that were unreachable at their old address. */
     public void dialAgain(List<MemberId> moved) {
         links.forEach((name, link) -> {

@@ -153,6 +153,16 @@ final class PeerLink {
         return attempt != null && attempt.expire(nowNanos);
     }
 
+    /** Limits the timeout of the pending requests that were sent to this peer as the leader, unless it is the new leader. */
+    void leaderChanged(MemberId leader, Duration requestTimeout) {
+        Attempt attempt = current.get();
+        if (!peer.equals(leader) && attempt != null && attempt.isReady()) {
+            for (Lane lane : Lane.values()) {
+                attempt.stream(lane).leaderChanged(requestTimeout);
+            }
+        }
+    }
+
     /** Abandons an unfinished connection attempt, because there is a better address. */
     void dialAgain() {
         Attempt attempt = current.get();

@@ -9,6 +9,8 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.kvorum.jraft.wire.proto.ForwardRequest;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -55,7 +57,33 @@ final class PeerStream {
         void quiet();
     }
 
-    private record Pending(ResponseCallback answer, long askedNanos, long timeoutNanos, boolean isAppend) {}
+    private enum Kind {
+        APPEND,
+        /** A forwarded entry or a request for the read index. */
+        TO_LEADER,
+        TO_FORMER_LEADER,
+        OTHER;
+
+        static Kind of(Message request) {
+            return switch (request) {
+                case RpcRequests.AppendEntriesRequest _ -> APPEND;
+                case ForwardRequest _, RpcRequests.ReadIndexRequest _ -> TO_LEADER;
+                default -> OTHER;
+            };
+        }
+    }
+
+    private record Pending(ResponseCallback answer, long askedNanos, long timeoutNanos, Kind kind) {
+        boolean isAppend() {
+            return kind == Kind.APPEND;
+        }
+
+        Pending afterLeaderChange(Duration timeout) {
+            return kind == Kind.TO_LEADER
+                    ? new Pending(answer, askedNanos, Math.min(timeoutNanos, timeout.toNanos()), Kind.TO_FORMER_LEADER)
+                    : this;
+        }
+    }
 
     private final ClientCall<Frame, Frame> call;
     private final TrafficCounter traffic;
@@ -97,17 +125,22 @@ final class PeerStream {
 
     void ask(Message request, long deadlineNanos, ResponseCallback answer) {
         long id = ids.incrementAndGet();
-        if (request instanceof RpcRequests.AppendEntriesRequest) {
+        Kind kind = Kind.of(request);
+        if (kind == Kind.APPEND) {
             appends.incrementAndGet();
         }
-        boolean isAppend = request instanceof RpcRequests.AppendEntriesRequest;
         long now = System.nanoTime();
-        long transferNanos = isAppend ? request.getSerializedSize() * NANOS_PER_BYTE : 0;
-        pending.put(id, new Pending(answer, now, deadlineNanos - now + transferNanos, isAppend));
+        long transferNanos = kind == Kind.APPEND ? request.getSerializedSize() * NANOS_PER_BYTE : 0;
+        pending.put(id, new Pending(answer, now, deadlineNanos - now + transferNanos, kind));
         String rejected = send(new Frame(id, request));
         if (rejected != null) {
             fail(id, RequestFailed.Reach.NOT_SENT, rejected);
         }
+    }
+
+    /** Limits the timeout of the pending requests that were sent to this peer as the leader. */
+    void leaderChanged(Duration timeout) {
+        pending.replaceAll((_, request) -> request.afterLeaderChange(timeout));
     }
 
     boolean hasAppendsUnderWay() {
@@ -201,11 +234,20 @@ final class PeerStream {
                 isBehindBatch |= isBatch;
             } else if (take(next.getKey()) != null) {
                 dropWaiting(next.getKey());
-                silentTimeouts.incrementAndGet();
-                request.answer().failed(new RequestFailed(RequestFailed.Reach.TIMED_OUT, "no response in time"));
+                timedOut(request);
             }
         }
         return !pending.isEmpty();
+    }
+
+    private void timedOut(Pending request) {
+        // A shortened timeout does not show that the connection is dead.
+        boolean isShortened = request.kind() == Kind.TO_FORMER_LEADER;
+        if (!isShortened) {
+            silentTimeouts.incrementAndGet();
+        }
+        String reason = isShortened ? "the leader changed" : "no response in time";
+        request.answer().failed(new RequestFailed(RequestFailed.Reach.TIMED_OUT, reason));
     }
 
     void close(String reason) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Attributes;
@@ -12,6 +13,8 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.kvorum.jraft.wire.proto.ForwardRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -81,12 +84,33 @@ class PeerStreamTest {
         assertThat(channel.call.sent).isEmpty();
     }
 
+    @Test
+    void leaderChangeShortensOnlyTheTimeoutsOfEarlierRequestsToTheLeader() {
+        PeerStream stream = blockedStream(new OneCallChannel());
+        ask(stream, ForwardRequest.getDefaultInstance(), Duration.ofDays(1));
+        ask(stream, ReadIndexRequest.getDefaultInstance(), Duration.ofDays(1));
+        ask(stream, PingRequest.getDefaultInstance(), Duration.ofDays(1));
+
+        stream.leaderChanged(Duration.ofHours(1));
+        ask(stream, ForwardRequest.getDefaultInstance(), Duration.ofDays(1));
+
+        stream.expire(System.nanoTime());
+        assertThat(outcomes).isEmpty();
+        stream.expire(System.nanoTime() + Duration.ofHours(2).toNanos());
+        assertThat(outcomes).containsExactly("TIMED_OUT", "TIMED_OUT");
+        assertThat(stream.silentTimeouts()).isZero();
+    }
+
     private void ask(PeerStream stream) {
         ask(stream, PingRequest.getDefaultInstance());
     }
 
     private void ask(PeerStream stream, Message request) {
-        stream.ask(request, System.nanoTime(), new ResponseCallback() {
+        ask(stream, request, Duration.ZERO);
+    }
+
+    private void ask(PeerStream stream, Message request, Duration timeout) {
+        stream.ask(request, System.nanoTime() + timeout.toNanos(), new ResponseCallback() {
             @Override
             public void arrived(Message answer) {
                 outcomes.add("answered");
