@@ -66,6 +66,12 @@ class HighAvailabilityBenchmark {
         return HOSTS.stream().filter(other -> !other.equals(host)).toList();
     }
 
+    /** Disconnects the host first, because its kernel would otherwise close the connections of the killed processes. */
+    private static void losePower(String host) {
+        lab.cut(host);
+        lab.powerOff(host);
+    }
+
     private static Duration since(long begun) {
         return Duration.ofNanos(System.nanoTime() - begun);
     }
@@ -139,7 +145,7 @@ class HighAvailabilityBenchmark {
                 witness.ask(othersThan(leader));
                 rest(witness);
                 Runnable cut = () -> {
-                    lab.powerOff(leader);
+                    losePower(leader);
                     witness.awaitWrites(50, SOON);
                     TABLE.add("the leader loses power: longest gap between writes", witness.longestGap());
                 };
@@ -159,7 +165,7 @@ class HighAvailabilityBenchmark {
                 String follower = othersThan(cluster.leader(HOSTS)).get(run % 2);
                 witness.ask(othersThan(follower));
                 Duration usual = rest(witness);
-                lab.powerOff(follower);
+                losePower(follower);
                 long begun = System.nanoTime();
                 Await.until("a while without it", SOON, () -> since(begun).compareTo(STRETCH) > 0);
                 Duration gap = witness.longestGap();
@@ -183,7 +189,7 @@ class HighAvailabilityBenchmark {
                     .filter(host -> lab.hasAddress(host, VIRTUAL_ADDRESS))
                     .findFirst()
                     .orElseThrow();
-            measureVirtualAddress(() -> lab.powerOff(holder));
+            measureVirtualAddress(() -> losePower(holder));
             cluster.powerOn(holder);
             awaitAllReady();
         }
@@ -251,7 +257,7 @@ class HighAvailabilityBenchmark {
         for (int run = 1; run <= RUNS; run++) {
             String survivor = HOSTS.get(run % HOSTS.size());
             Await.until("the survivor's copy", SOON, () -> isRead(ask(survivor, STEADY)));
-            othersThan(survivor).forEach(lab::powerOff);
+            othersThan(survivor).forEach(HighAvailabilityBenchmark::losePower);
             readAlone(survivor);
             lab.powerOff(survivor);
             measureReturn(run);
