@@ -25,6 +25,12 @@ def run(c, day):
     return job
 
 
+def await_next_second(c, job):
+    """Gives the next Job a later start time. The history orders equal times by name, which depends on the year of each run."""
+    c.wait_for("Job", name_of(job), lambda thing: (start := at(thing, "status.startTime")) and start < ago(0), 40)
+    return job
+
+
 def scheduled(job):
     return (at(job, "metadata.annotations") or {}).get("batch.kubernetes.io/cronjob-scheduled-timestamp", "")[5:]
 
@@ -41,7 +47,7 @@ def end(c, job, code):
 @scenario
 def concurrent_jobs_and_history(c):
     cron_job(c, "{successfulJobsHistoryLimit: 1, failedJobsHistoryLimit: 0, timeZone: Asia/Tokyo}")
-    jobs = [run(c, day) for day in (1, 2, 3)]
+    jobs = [await_next_second(c, run(c, day)) for day in (1, 2, 3)]
     c.observe("job", [generic(name_of(jobs[0])), scheduled(jobs[0]), sorted(jobs[0]["metadata"]["annotations"]), jobs[0]["metadata"]["labels"], owners(jobs[0])])
     status = c.get("CronJob", "w")["status"]
     c.observe("active", [len(status["active"]), sorted(status["active"][0]), status["lastScheduleTime"][5:]])
