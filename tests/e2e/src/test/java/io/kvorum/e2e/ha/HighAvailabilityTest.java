@@ -52,6 +52,7 @@ class HighAvailabilityTest {
 
     @AfterEach
     void allIsWellAgain() {
+        HOSTS.stream().filter(host -> !lab.isOn(host)).forEach(cluster::powerOn);
         HOSTS.forEach(lab::heal);
         HOSTS.forEach(cluster::awaitReady);
         witness.awaitWrites(5, SOON);
