@@ -227,6 +227,8 @@ class FailoverTest {
             frozen.thaw();
             return result.startsWith("refused Unknown") && result.contains("the leader changed");
         });
+
+        checkNothingIsLost();
     }
 
     @Test
