@@ -112,7 +112,19 @@ final class RetainedImages {
         List<String> words =
                 new ArrayList<>(List.of("sh", "-c", "tar -cf - -C \"$0\" -T - | \"$@\" -", directory.toString()));
         words.addAll(importCommand);
-        new Command(words, String.join("\n", files) + "\n", ImageArchive.deadline(bytes)).runOrThrow();
+        runImport(new Command(words, String.join("\n", files) + "\n", ImageArchive.deadline(bytes)));
+    }
+
+    /** containerd adds the image's ID as a name when the first name appears. An import that creates it at the same time fails. */
+    private static void runImport(Command command) {
+        try {
+            command.runOrThrow();
+        } catch (CommandFailed failure) {
+            if (!String.valueOf(failure.getMessage()).contains("already exists")) {
+                throw failure;
+            }
+            command.runOrThrow();
+        }
     }
 
     /** Deletes the names and blobs that containerd has again, except for the blobs of images that are still missing. */

@@ -134,6 +134,20 @@ class ContainerdDataTest {
     }
 
     @Test
+    void anImportIsRepeatedIfContainerdHasCreatedOneOfItsNamesMeanwhile() throws IOException {
+        data.repair(() -> resets++);
+        String importer = """
+                cd "$0"
+                if mkdir tried; then echo 'ctr: image "sha256:1": already exists' >&2; exit 1; fi
+                tar -x
+                """;
+
+        new RetainedImages(paths).restore(Set.of(), List.of("sh", "-c", importer, directory.toString()));
+
+        assertThat(directory.resolve("index.json")).content().contains("till:1");
+    }
+
+    @Test
     void imagesOfAMissingDatabaseAreRetainedUntilContainerdHasThemAgain() throws IOException {
         data.repair(() -> resets++);
         var retained = new RetainedImages(paths);
