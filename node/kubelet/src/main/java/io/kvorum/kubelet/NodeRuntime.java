@@ -25,6 +25,7 @@ import io.kvorum.kubelet.containerd.RuntimeNetwork;
 import io.kvorum.kubelet.image.CredentialProviders;
 import io.kvorum.kubelet.image.ImagePulls;
 import io.kvorum.kubelet.image.ImageSync;
+import io.kvorum.kubelet.image.RuntimeImageVolumes;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.Cgroups;
 import io.kvorum.kubelet.linux.HostInfo;
@@ -366,6 +367,10 @@ public final class NodeRuntime implements AutoCloseable {
                 return archives.standInFor(image);
             }
         };
+    }
+
+    RuntimeImageVolumes.Unpacker unpacker() {
+        return archives::unpack;
     }
 
     CgroupDriver cgroupDriver() {

@@ -276,7 +276,7 @@ final class PodRuntime implements AutoCloseable {
         var mounts = new LinuxMounts();
         var sources = new PodVolumes.Sources(
                 new CsiMounter(config.paths(), objects, csiDrivers, mounts, VOLUME_TIMEOUT),
-                new RuntimeImageVolumes(runtime.cri(), pulls, mounts, VOLUME_TIMEOUT),
+                new RuntimeImageVolumes(runtime.cri(), pulls, runtime.unpacker(), mounts, VOLUME_TIMEOUT),
                 meters.volumes());
         return new PodVolumes(config.paths(), objects, sources, mounts, context.clock());
     }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Imports the administrator's archives in {@code agent/images} and the {@link BundledImages} once, and again when they change. The
  * administrator's images take precedence, and their directory is only read. The record of imports is stored with containerd's data, so that
- * a fresh containerd imports them all. Not thread-safe, except for the methods of {@link ImagePulls.SpareImages}.
+ * a fresh containerd imports them all. Not thread-safe, except for {@link #unpack} and {@link ImagePulls.SpareImages}.
  */
 public final class ImageArchives implements ImagePulls.SpareImages {
     static final String RECORD = "imported-archives";
@@ -71,7 +71,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
         this.ctr = settings.programs().ctr();
         this.socket = external.orElse(settings.paths().containerdSocket());
         List<String> words = new ArrayList<>(
-                ctr("import", "--snapshotter", settings.defaults().snapshotter()));
+                ctr("images", "import", "--snapshotter", settings.defaults().snapshotter()));
         if (settings.programs().version().hasTransferService()) {
             words.add("--local");
         }
@@ -191,7 +191,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
                     .toList();
             if (!taken.isEmpty()) {
                 importAgain(taken::contains);
-                taken.forEach(name -> new Command(ctr("remove", name), "", DEADLINE).runOrThrow());
+                taken.forEach(name -> new Command(ctr("images", "remove", name), "", DEADLINE).runOrThrow());
                 importNew();
             }
         }
@@ -263,7 +263,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
     /** Adds the requested tag to an imported image. */
     private boolean name(String known, String image) {
         String tag = image.substring(image.lastIndexOf(':'));
-        List<String> words = new ArrayList<>(ctr("tag", "--force", known));
+        List<String> words = new ArrayList<>(ctr("images", "tag", "--force", known));
         words.add(known.substring(0, known.length() - ANY.length()) + tag);
         try {
             new Command(words, "", DEADLINE).runOrThrow();
@@ -277,10 +277,14 @@ public final class ImageArchives implements ImagePulls.SpareImages {
         }
     }
 
-    private List<String> ctr(String... imagesCommand) {
-        return Stream.concat(
-                        Stream.of(ctr.toString(), "-a", socket.toString(), "-n", "k8s.io", "images"),
-                        Stream.of(imagesCommand))
+    /** Completes an import that has ended before it unpacked the layers. Thread-safe. */
+    public void unpack(ImageRecords.Target image, String snapshotter) {
+        new Command(ctr("snapshots", "unpack", "--snapshotter", snapshotter, image.digest()), "", DEADLINE)
+                .runOrThrow();
+    }
+
+    private List<String> ctr(String... words) {
+        return Stream.concat(Stream.of(ctr.toString(), "-a", socket.toString(), "-n", "k8s.io"), Stream.of(words))
                 .toList();
     }
 

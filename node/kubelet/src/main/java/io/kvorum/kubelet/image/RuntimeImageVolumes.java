@@ -6,7 +6,9 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
+import io.kvorum.cri.ImageRecords;
 import io.kvorum.cri.ImageViews;
+import io.kvorum.cri.runtime.Image;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.linux.Mounts;
 import java.io.IOException;
@@ -30,13 +32,21 @@ public final class RuntimeImageVolumes implements ImageVolumes {
 
     private final CriClient cri;
     private final ImagePulls pulls;
+    private final Unpacker unpacker;
     private final Mounts mounts;
     private final Duration timeout;
 
+    /** Unpacks an image's layers into a snapshotter. */
+    @FunctionalInterface
+    public interface Unpacker {
+        void unpack(ImageRecords.Target image, String snapshotter);
+    }
+
     /** @param timeout the time that a pod waits for a pull before it reports an error; the pull continues */
-    public RuntimeImageVolumes(CriClient cri, ImagePulls pulls, Mounts mounts, Duration timeout) {
+    public RuntimeImageVolumes(CriClient cri, ImagePulls pulls, Unpacker unpacker, Mounts mounts, Duration timeout) {
         this.cri = cri;
         this.pulls = pulls;
+        this.unpacker = unpacker;
         this.mounts = mounts;
         this.timeout = timeout;
     }
@@ -53,8 +63,11 @@ public final class RuntimeImageVolumes implements ImageVolumes {
                         .withImage(image)
                         .withImagePullPolicy(volume.getImage().getPullPolicy())
                         .build());
-        ImageViews.Mount view = cri.views()
-                .open(snapshotter(), key(pod.getMetadata().getUid(), volume.getName()), layers(pulls.reference(image)));
+        String name = pulls.reference(image);
+        String snapshotter = snapshotter();
+        ensureUnpacked(name, snapshotter);
+        ImageViews.Mount view =
+                cri.views().open(snapshotter, key(pod.getMetadata().getUid(), volume.getName()), layers(name));
         if (view.type().equals("overlay")) {
             List<String> options = view.options().stream()
                     .filter(option -> !option.equals("ro"))
@@ -101,6 +114,15 @@ public final class RuntimeImageVolumes implements ImageVolumes {
                 throw new SetupFailed(REASON, "the kubelet is stopping");
             }
         }
+    }
+
+    /** An import can end before it has unpacked the image. containerd then unpacks it for a container, but not for a view. */
+    private void ensureUnpacked(String image, String snapshotter) {
+        cri.imageStatus(image)
+                .map(Image::getId)
+                .filter(id -> !cri.records().isUnpacked(id))
+                .flatMap(cri.records()::find)
+                .ifPresent(target -> unpacker.unpack(target, snapshotter));
     }
 
     private String layers(String image) {

@@ -103,6 +103,32 @@ class RuntimeRepairTest {
     }
 
     @Test
+    void anImageWhoseImportEndedBeforeUnpackingIsMountedAsAVolume() {
+        String packed = "docker.io/library/packed:1";
+        run("%s --name %s --out /run/packed.tar --text /text:unpacked && %s images import --no-unpack /run/packed.tar"
+                .formatted(Lab.repository().resolve("tests/lab/mkimage"), packed, Distribution.program("ctr")));
+
+        server.apply("""
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: reader}
+                spec:
+                  restartPolicy: Never
+                  hostNetwork: true
+                  containers:
+                  - {name: reader, image: "%s", command: [cat, /data/text], volumeMounts: [{name: data, mountPath: /data}]}
+                  volumes: [{name: data, image: {reference: "%s"}}]
+                """.formatted(IMAGE, packed));
+
+        Await.until(
+                "the volume's text",
+                LIMIT,
+                () -> server.tryKubectl("logs", "reader").out().contains("unpacked"),
+                () -> server.kubectl("describe", "pod", "reader"));
+        server.kubectl("delete", "pod", "reader");
+    }
+
+    @Test
     void theControlPlaneRunsWhileContainerdIsSlowToStart() {
         stop();
         // containerd waits for this lock.
