@@ -87,6 +87,16 @@ final class LongSuitesScriptTest extends ScriptFixture {
     }
 
     @Test
+    void theCallersEnvironmentCannotSelectAnotherBuild() throws IOException {
+        program("dev", "echo $1 $KVORUM_DISTRIBUTION_BUILT $KVORUM_SKIP_BUILD $KVORUM_DISTRIBUTION >>runs");
+
+        run("KVORUM_DISTRIBUTION_BUILT=true KVORUM_SKIP_BUILD=true KVORUM_DISTRIBUTION=/old tests/check/all good")
+                .expectSuccess();
+
+        assertThat(runs()).containsExactly("build", "good true");
+    }
+
+    @Test
     void anUnknownSuiteIsRejected() {
         assertThat(run("tests/check/all other").expectFailure()).contains("the suites are: good bad absent");
     }
