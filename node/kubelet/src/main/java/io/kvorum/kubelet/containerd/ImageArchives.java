@@ -278,12 +278,12 @@ public final class ImageArchives implements ImagePulls.SpareImages {
     }
 
     /** Completes an import that has ended before it unpacked the layers. Thread-safe. */
-    public void unpack(ImageRecords.Target image, String snapshotter) {
-        new Command(ctr("snapshots", "unpack", "--snapshotter", snapshotter, image.digest()), "", DEADLINE)
-                .runOrThrow();
+    public void unpack(ImageRecords.Target image, long bytes, String snapshotter) {
+        List<String> words = ctr("snapshots", "unpack", "--snapshotter", snapshotter, image.digest());
+        new Command(words, "", ImageArchive.deadline(bytes)).runOrThrow();
     }
 
-    private List<String> ctr(String... words) {
+    List<String> ctr(String... words) {
         return Stream.concat(Stream.of(ctr.toString(), "-a", socket.toString(), "-n", "k8s.io"), Stream.of(words))
                 .toList();
     }

@@ -151,13 +151,6 @@ public final class ImageRepair {
     }
 
     private String ctr(String... words) {
-        List<String> command = new ArrayList<>(List.of(
-                settings.programs().ctr().toString(),
-                "-a",
-                settings.paths().containerdSocket().toString(),
-                "-n",
-                "k8s.io"));
-        command.addAll(List.of(words));
-        return new Command(command, "", DEADLINE).runOrThrow();
+        return new Command(archives.ctr(words), "", DEADLINE).runOrThrow();
     }
 }

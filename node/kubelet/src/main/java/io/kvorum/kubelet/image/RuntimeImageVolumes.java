@@ -9,6 +9,7 @@ import io.kvorum.cri.CriException;
 import io.kvorum.cri.ImageRecords;
 import io.kvorum.cri.ImageViews;
 import io.kvorum.cri.runtime.Image;
+import io.kvorum.cri.runtime.ImageStatusResponse;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.linux.Mounts;
 import java.io.IOException;
@@ -39,7 +40,7 @@ public final class RuntimeImageVolumes implements ImageVolumes {
     /** Unpacks an image's layers into a snapshotter. */
     @FunctionalInterface
     public interface Unpacker {
-        void unpack(ImageRecords.Target image, String snapshotter);
+        void unpack(ImageRecords.Target image, long bytes, String snapshotter);
     }
 
     /** @param timeout the time that a pod waits for a pull before it reports an error; the pull continues */
@@ -65,9 +66,13 @@ public final class RuntimeImageVolumes implements ImageVolumes {
                         .build());
         String name = pulls.reference(image);
         String snapshotter = snapshotter();
-        ensureUnpacked(name, snapshotter);
+        ImageStatusResponse status = cri.imageStatus(name, true)
+                .filter(found -> !layers(found).isEmpty())
+                .orElseThrow(() -> new SetupFailed(
+                        REASON, "the runtime did not report the layers of image \"%s\"".formatted(name)));
+        ensureUnpacked(status.getImage(), snapshotter);
         ImageViews.Mount view =
-                cri.views().open(snapshotter, key(pod.getMetadata().getUid(), volume.getName()), layers(name));
+                cri.views().open(snapshotter, key(pod.getMetadata().getUid(), volume.getName()), layers(status));
         if (view.type().equals("overlay")) {
             List<String> options = view.options().stream()
                     .filter(option -> !option.equals("ro"))
@@ -117,21 +122,16 @@ public final class RuntimeImageVolumes implements ImageVolumes {
     }
 
     /** An import can end before it has unpacked the image. containerd then unpacks it for a container, but not for a view. */
-    private void ensureUnpacked(String image, String snapshotter) {
-        cri.imageStatus(image)
-                .map(Image::getId)
-                .filter(id -> !cri.records().isUnpacked(id))
-                .flatMap(cri.records()::find)
-                .ifPresent(target -> unpacker.unpack(target, snapshotter));
+    private void ensureUnpacked(Image image, String snapshotter) {
+        if (!cri.records().isUnpacked(image.getId())) {
+            cri.records()
+                    .find(image.getId())
+                    .ifPresent(target -> unpacker.unpack(target, image.getSize(), snapshotter));
+        }
     }
 
-    private String layers(String image) {
-        return cri.imageStatus(image, true)
-                .map(found ->
-                        info(found.getInfoMap().get("info")).path("chainID").asString(""))
-                .filter(chain -> !chain.isEmpty())
-                .orElseThrow(() -> new SetupFailed(
-                        REASON, "the runtime did not report the layers of image \"%s\"".formatted(image)));
+    private static String layers(ImageStatusResponse status) {
+        return info(status.getInfoMap().get("info")).path("chainID").asString("");
     }
 
     /** The snapshotter that containerd unpacks images into. */

@@ -23,7 +23,7 @@ class RuntimeImageVolumesTest {
                     new ImagePulls.Access(new FakeClusterObjects(), _ -> List.of(), directory),
                     new ImagePulls.Limits(Duration.ofSeconds(1), 2),
                     InstantSource.system());
-            var images = new RuntimeImageVolumes(cri, pulls, (_, _) -> {}, new FakeMounts(), Duration.ZERO);
+            var images = new RuntimeImageVolumes(cri, pulls, (_, _, _) -> {}, new FakeMounts(), Duration.ZERO);
 
             assertThatThrownBy(() -> images.release("1234", "models"))
                     .isInstanceOf(IOException.class)
