@@ -3,9 +3,12 @@ package io.kvorum.jraft;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.NodeInternals;
 import com.alipay.sofa.jraft.core.ReplicatorType;
+import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
@@ -19,11 +22,50 @@ import java.util.function.LongSupplier;
 /** JRaft's node, extended with behavior that it lacks. Thread-safe. */
 final class MemberNode extends NodeImpl {
     private final LongSupplier term;
+    private volatile boolean lacksElectionTimer;
 
     /** @param term returns the current term, which changes only under the node's write lock */
     MemberNode(String group, PeerId name, LongSupplier term) {
         super(group, name);
         this.term = term;
+    }
+
+    @Override
+    public boolean init(NodeOptions options) {
+        boolean isStarted = super.init(options);
+        lacksElectionTimer = isStarted && NodeInternals.isLearner(this);
+        return isStarted;
+    }
+
+    /** Starts the election timer of a member that started as a learner and has been promoted. JRaft would wait for the next leader. */
+    void ensureElectionTimer() {
+        if (!lacksElectionTimer) {
+            return;
+        }
+        writeLock.lock();
+        try {
+            lacksElectionTimer = NodeInternals.isLearner(this);
+            if (!lacksElectionTimer && getNodeState() == State.STATE_FOLLOWER) {
+                NodeInternals.restartElectionTimeout(this);
+            }
+        } finally {
+            writeLock.unlock();
+        }
+    }
+
+    /**
+     * Lets a former leader start elections. If the only voter steps down while it adds a second one, JRaft then finds a quorum in the old
+     * configuration and records a leader lease that never expires.
+     */
+    void endLeaderLease() {
+        writeLock.lock();
+        try {
+            if (getNodeState() == State.STATE_FOLLOWER && getLeaderId() == null) {
+                NodeInternals.restartElectionTimeout(this);
+            }
+        } finally {
+            writeLock.unlock();
+        }
     }
 
     /** Returns the peer client, which JRaft has only after its start. */

@@ -249,7 +249,7 @@ final class RunningMember implements StateMachineDriver.Listener {
             options.allowFor(GcPauses.ofThisProcess());
             commits.startWith(client);
             become(new Running());
-            peerDiscovery.startWith(client, this::logAvailability);
+            peerDiscovery.startWith(client, this::afterProbe);
             listening.await();
         } catch (RuntimeException e) {
             become(new Closed());
@@ -270,8 +270,9 @@ final class RunningMember implements StateMachineDriver.Listener {
         return state.get() instanceof Failed(String reason) ? reason : "see the preceding log messages for the reason";
     }
 
-    private void logAvailability() {
+    private void afterProbe() {
         if (state.get() instanceof Running) {
+            node.ensureElectionTimer();
             availabilityLog.update(members(), peerDiscovery.hasLeader());
         }
     }
@@ -358,7 +359,7 @@ final class RunningMember implements StateMachineDriver.Listener {
     }
 
     RunningJoin join() {
-        return new RunningJoin(peerDiscovery, transfers.incoming(), applier::applied, applier::isBusy);
+        return new RunningJoin(peerDiscovery, transfers.incoming(), this::appliedIndex, applier::isBusy);
     }
 
     long clusterId() {
@@ -508,6 +509,11 @@ final class RunningMember implements StateMachineDriver.Listener {
         if (now.isSelf()) {
             timers.execute(node::replicateToAll);
         }
+    }
+
+    @Override
+    public void steppedDown() {
+        timers.execute(node::endLeaderLease);
     }
 
     @Override

@@ -50,6 +50,9 @@ final class StateMachineDriver extends StateMachineAdapter {
         /** JRaft's name for the leader; null while there is none. */
         void leaderIs(com.alipay.sofa.jraft.entity.@Nullable PeerId leader);
 
+        /** Also called for a leader that has not committed an entry, and was therefore never reported. */
+        void steppedDown();
+
         void appliedUpTo(long index);
 
         void membersSeen();
@@ -175,6 +178,7 @@ final class StateMachineDriver extends StateMachineAdapter {
 
     @Override
     public void onLeaderStop(Status status) {
+        listener.steppedDown();
         tell(new Leadership(lastTerm, null, false));
     }
 

@@ -33,6 +33,9 @@ public final class Membership {
     /** The timeout of a progress request. */
     private static final Duration ANSWER = Duration.ofSeconds(2);
 
+    /** The time in which a learner must receive the entries that it lacks. Writes can wait for this long after its promotion. */
+    private static final Duration CATCH_UP = Duration.ofSeconds(1);
+
     private static final Duration NUDGE = Duration.ofMillis(150);
     /** The time spent on connecting to a new member, which may not be running yet. */
     private static final Duration GREETING = Duration.ofSeconds(2);
@@ -104,17 +107,31 @@ public final class Membership {
         try {
             change("add member %s to the voters".formatted(id), deadline, done -> node.addPeer(peer, done));
         } catch (LogUnavailable e) {
-            node.addLearners(List.of(peer), _ -> {});
+            restoreLearner(peer);
             throw e;
         }
     }
 
+    private void restoreLearner(PeerId peer) {
+        try {
+            node.addLearners(List.of(peer), _ -> {});
+        } catch (IllegalArgumentException _) {
+            // It is a voter in a configuration that is not committed yet.
+        }
+    }
+
+    /** Measures the time to catch up, because even a few large entries can take minutes on a slow link. */
     private void requireCaughtUp(MemberId id, Deadline deadline) {
         Progress progress = progress(id, deadline);
-        if (!progress.isCaughtUp()) {
-            throw new LogUnavailable(
-                    "member %s cannot be promoted yet: it is %d entries behind, and the limit is %d; try again later"
-                            .formatted(id, progress.missing(), Progress.CAUGHT_UP_ENTRIES));
+        long committed = progress.lastIndex() + progress.missing();
+        Deadline end = deadline.atMost(CATCH_UP);
+        while (progress.isCaughtUp() && progress.lastIndex() < committed && !end.isOver()) {
+            deadline.pause("see member %s catch up".formatted(id));
+            progress = progress(id, deadline);
+        }
+        if (!progress.isCaughtUp() || progress.lastIndex() < committed) {
+            throw new LogUnavailable("member %s cannot be promoted yet: it is %d entries behind; try again later"
+                    .formatted(id, progress.missing()));
         }
     }
 
@@ -154,18 +171,13 @@ public final class Membership {
 
     /** Polls the member's progress. Fails early if this member loses leadership. */
     void awaitCaughtUp(MemberId id, Deadline deadline) {
-        String last = "it has not responded yet";
         while (node.isLeader(false)) {
             try {
-                Progress progress = progress(id, deadline);
-                if (progress.isCaughtUp()) {
-                    return;
-                }
-                last = "it is %d entries behind".formatted(progress.missing());
+                requireCaughtUp(id, deadline);
+                return;
             } catch (LogUnavailable e) {
-                last = String.valueOf(e.getMessage());
+                deadline.pause("see member %s catch up: %s".formatted(id, e.getMessage()));
             }
-            deadline.pause("see member %s catch up: %s".formatted(id, last));
         }
         throw new LogUnavailable("this member is no longer the leader");
     }

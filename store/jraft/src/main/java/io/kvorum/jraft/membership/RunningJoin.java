@@ -3,11 +3,10 @@ package io.kvorum.jraft.membership;
 import io.kvorum.jraft.transfer.IncomingState;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.raft.Join;
-import io.kvorum.raft.LogPosition;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,20 +17,23 @@ public final class RunningJoin implements Join {
 
     private final PeerDiscovery discovery;
     private final IncomingState incoming;
-    private final Supplier<LogPosition> applied;
+    private final LongSupplier appliedIndex;
     private final BooleanSupplier isBusy;
     private final AtomicLong busySamples = new AtomicLong();
     private final BackgroundTask task;
     private long loggedIndex;
 
-    /** @param isBusy true during a call to the state machine, which reports no progress while it loads a state */
+    /**
+     * @param appliedIndex JRaft's index, which also advances over the entries that a received state already contains
+     * @param isBusy true during a call to the state machine, which reports no progress while it loads a state
+     */
     public RunningJoin(
-            PeerDiscovery discovery, IncomingState incoming, Supplier<LogPosition> applied, BooleanSupplier isBusy) {
+            PeerDiscovery discovery, IncomingState incoming, LongSupplier appliedIndex, BooleanSupplier isBusy) {
         this.discovery = discovery;
         this.incoming = incoming;
-        this.applied = applied;
+        this.appliedIndex = appliedIndex;
         this.isBusy = isBusy;
-        this.loggedIndex = applied.get().index();
+        this.loggedIndex = appliedIndex.getAsLong();
         discovery.setJoining(true);
         this.task = BackgroundTask.named("join-progress")
                 .after(LOG_INTERVAL)
@@ -41,11 +43,11 @@ public final class RunningJoin implements Join {
 
     @Override
     public long progress() {
-        return incoming.steps() + applied.get().index() + busySamples.addAndGet(isBusy.getAsBoolean() ? 1 : 0);
+        return incoming.steps() + appliedIndex.getAsLong() + busySamples.addAndGet(isBusy.getAsBoolean() ? 1 : 0);
     }
 
     private void log() {
-        long index = applied.get().index();
+        long index = appliedIndex.getAsLong();
         if (index != loggedIndex) {
             loggedIndex = index;
             LOG.atInfo().addKeyValue("index", index).log("catching up with the leader's log");
