@@ -9,8 +9,7 @@ import java.util.List;
 
 /** An external command with its arguments, input and timeout. Not for frequent use. Thread-safe. */
 public record Command(List<String> words, String input, Duration deadline) {
-    /** The time allowed for reading the remaining output after the exit, even on a busy host. */
-    private static final Duration LAST_WORDS = Duration.ofSeconds(5);
+    private static final long MAX_READ_INTERVAL_MILLIS = 100;
 
     public Command {
         words = List.copyOf(words);
@@ -38,18 +37,35 @@ public record Command(List<String> words, String input, Duration deadline) {
         var errors = new CommandOutput(process.getErrorStream());
         Threads.start("command-input", () -> write(process.getOutputStream()));
         try {
-            if (!process.waitFor(deadline)) {
+            if (!readUntilExit(process, output, errors)) {
                 kill(process);
                 throw new CommandFailed(
                         words, "took longer than " + deadline.toSeconds() + " s and was killed", process.onExit());
             }
-            long end = System.nanoTime() + LAST_WORDS.toNanos();
-            return new Outcome(process.exitValue(), output.text(end), errors.text(end));
+            return new Outcome(process.exitValue(), output.text(), errors.text());
+        } catch (IOException unreadable) {
+            kill(process);
+            throw new CommandFailed(words, "has unreadable output: " + unreadable.getMessage(), process.onExit());
         } catch (InterruptedException interrupted) {
             kill(process);
             Thread.currentThread().interrupt();
             throw new CommandFailed(words, "was interrupted", process.onExit());
         }
+    }
+
+    /** Empties the pipes, so that the command does not block. Returns false at the deadline. */
+    private boolean readUntilExit(Process process, CommandOutput output, CommandOutput errors)
+            throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        long intervalMillis = 1;
+        while (!process.waitFor(Duration.ofMillis(intervalMillis))) {
+            if (Duration.ofNanos(System.nanoTime() - start).compareTo(deadline) >= 0) {
+                return false;
+            }
+            boolean isWriting = output.readAvailable() + errors.readAvailable() > 0;
+            intervalMillis = isWriting ? 1 : Math.min(2 * intervalMillis, MAX_READ_INTERVAL_MILLIS);
+        }
+        return true;
     }
 
     /** Kills the process and its descendants, which would otherwise keep running and hold its output open. */

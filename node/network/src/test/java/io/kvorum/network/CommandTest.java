@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,29 @@ class CommandTest {
         String started = Files.readString(pid).strip();
         shell(Duration.ofSeconds(20), "while readlink /proc/%s/exe; do sleep 0.1; done".formatted(started))
                 .runOrThrow();
+    }
+
+    @Test
+    void outputIsCompleteWhileNoVirtualThreadCanRun() {
+        var isBusy = new AtomicBoolean(true);
+        for (int i = 0; i < 1000; i++) {
+            Thread.startVirtualThread(() -> {
+                while (isBusy.get()) {
+                    Thread.onSpinWait();
+                }
+            });
+        }
+        try {
+            assertThat(shell(LONG, "echo result; echo warning >&2").run())
+                    .isEqualTo(new Command.Outcome(0, "result\n", "warning\n"));
+        } finally {
+            isBusy.set(false);
+        }
+    }
+
+    @Test
+    void endlessOutputDoesNotPreventTheTimeout() {
+        assertThatThrownBy(Command.of(Duration.ofSeconds(1), "yes")::run).hasMessageContaining("longer than 1 s");
     }
 
     @Test
