@@ -11,6 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests {@code ./quickstart} and the scripts of {@code dist}, with fakes for Maven, images and programs. */
 final class BuildScriptsTest extends ScriptFixture {
+    private static final String QUICKSTART = "KVORUM_SKIP_BUILD=true ./quickstart one";
+
     @Test
     void programsThatCouldNotBeFetchedAreTriedAgainByTheNextBuild() throws IOException {
         for (String name : List.of("build", "helm", "k3s", "k3s-upgrade", "pause.c")) {
@@ -92,6 +94,47 @@ final class BuildScriptsTest extends ScriptFixture {
         assertThat(run("./quickstart").expectFailure()).contains("the fix", "nothing was installed");
 
         assertThat(root.resolve("installed")).doesNotExist();
+    }
+
+    @Test
+    void quickstartTimeoutIsConfigurable() throws IOException {
+        fakeCluster("exit 1");
+
+        assertThat(run("KVORUM_QUICKSTART_TIMEOUT=1 " + QUICKSTART).expectFailure())
+                .contains("timed out after 1 s waiting for a Ready node");
+        assertThat(run("KVORUM_QUICKSTART_TIMEOUT=5m " + QUICKSTART).expectFailure())
+                .contains("KVORUM_QUICKSTART_TIMEOUT must be a number of seconds");
+    }
+
+    @Test
+    void quickstartRetriesKubectlAfterAHandshakeTimeout() throws IOException {
+        fakeCluster("[ $4 != logs ] || ! mkdir failed || { echo 'net/http: TLS handshake timeout' >&2; exit 1; }");
+
+        assertThat(run(QUICKSTART).expectSuccess()).contains("Next steps");
+
+        assertThat(root.resolve("failed")).exists();
+    }
+
+    private void fakeCluster(String kubectl) throws IOException {
+        copy("quickstart");
+        copyDev();
+        program("tests/lab/prepare", PREPARED);
+        program("tests/lab/lab", "case $1 in path) echo h1 ;; exec) echo '<h1>Welcome</h1><p></p>' ;; esac");
+        write("h1/etc/rancher/k3s/k3s.yaml", "kind: Config");
+        write("h1/var/lib/rancher/k3s/server/token", "token");
+        program("dist/target/kvorum/bin/kvorum", kubectl);
+    }
+
+    @Test
+    void aSuiteDoesNotRebuildASharedDistributionAsADependency() throws IOException {
+        copyDev();
+        write("pom.xml", "");
+        program("tests/lab/prepare", PREPARED);
+        program("tests/torture/run", "");
+        program("programs/mvn", "echo \"$@\"");
+
+        assertThat(run("KVORUM_DISTRIBUTION_BUILT=true ./dev torture").expectSuccess())
+                .contains("-Ddistribution.built", "-pl :torture");
     }
 
     @Test
