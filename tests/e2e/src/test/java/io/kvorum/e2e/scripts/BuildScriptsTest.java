@@ -35,6 +35,21 @@ final class BuildScriptsTest extends ScriptFixture {
     }
 
     @Test
+    void thePostgresImageIsBuiltUnderALock() throws IOException {
+        copy("tests/lab/postgres-image");
+        program("programs/apt-cache", "echo ' Depends: postgresql-15'");
+        program("tests/lab/mkimage", """
+                flock --nonblock tests/lab/postgres-image true || : >locked
+                while [ "$1" != --out ]; do shift; done
+                echo image >"$2"
+                """);
+
+        run("tests/lab/postgres-image").expectSuccess();
+
+        assertThat(root.resolve("locked")).exists();
+    }
+
+    @Test
     void eachCommitAndEachUncommittedChangeHasItsOwnVersion() throws IOException {
         copy("dist/version");
         String commit = "git add -A && git -c user.name=a -c user.email=a@example.com commit -qm a && dist/version";
