@@ -53,8 +53,15 @@ public final class QueryParameters {
                 .toList();
     }
 
-    /** Returns true for {@code name=true}, {@code name=1} and {@code name} without a value, as upstream does. */
+    /** Reads a boolean option of the Kubernetes API: as in upstream, it is true unless it is absent, 0, or false in any case. */
     public boolean flag(String name) {
+        return first(name)
+                .map(value -> !value.equalsIgnoreCase("false") && !value.equals("0"))
+                .orElse(false);
+    }
+
+    /** Reads a boolean parameter of Kvorum's own routes: it is true only if its value is true, 1 or empty. */
+    public boolean strictFlag(String name) {
         return first(name)
                 .map(value -> value.isEmpty() || value.equals("true") || value.equals("1"))
                 .orElse(false);

@@ -141,7 +141,7 @@ public final class SnapshotCopies implements ServerComponent {
     }
 
     private void serve(Exchange exchange) throws IOException {
-        if (exchange.query().flag("wake")) {
+        if (exchange.query().strictFlag("wake")) {
             task.wake();
         }
         Optional<Held> newest;

@@ -85,7 +85,7 @@ public final class VolumeService implements ServerComponent {
                         operations.promote(
                                 target,
                                 parameter.apply("node"),
-                                exchange.query().flag("acceptDataLoss"));
+                                exchange.query().strictFlag("acceptDataLoss"));
                     case "verify" -> operations.verify(target);
                     case "migrate" -> operations.migrate(target, parameter.apply("class"));
                     case "migrated" -> operations.isMigrated(target);

@@ -53,7 +53,7 @@ public final class VolumeBackups implements Endpoint, AutoCloseable {
             exchange.respond(503, "text/plain", "the kubelet is starting".getBytes(StandardCharsets.UTF_8));
             return;
         }
-        RunningJob job = find(id, server, exchange.query().flag("backup"));
+        RunningJob job = find(id, server, exchange.query().strictFlag("backup"));
         ServerCall.respond(exchange, Map.of("progress", job.progress(), "error", job.failure()));
     }
 

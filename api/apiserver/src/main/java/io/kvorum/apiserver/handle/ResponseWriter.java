@@ -116,7 +116,13 @@ final class ResponseWriter {
     }
 
     private static boolean isPretty(ResourceRequest call, NegotiatedFormat accepted) {
-        return accepted.isPretty() || call.exchange().query().flag("pretty");
+        // Upstream does not read this parameter as an API option, so an unknown value is false.
+        return accepted.isPretty()
+                || call.exchange()
+                        .query()
+                        .first("pretty")
+                        .filter(value -> value.matches("|1|t|T|true|True|TRUE"))
+                        .isPresent();
     }
 
     private static void send(ResourceRequest call, int code, NegotiatedFormat accepted, byte[] bytes)

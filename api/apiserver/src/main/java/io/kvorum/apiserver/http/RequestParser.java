@@ -87,17 +87,10 @@ public final class RequestParser {
 
     private static String collectionVerb(String verb, QueryParameters query) {
         return switch (verb) {
-            case "get" -> isWatch(query) ? "watch" : "list";
+            case "get" -> query.flag("watch") ? "watch" : "list";
             case "delete" -> "deletecollection";
             default -> verb;
         };
-    }
-
-    /** Returns true if the query requests a watch. Any value of the {@code watch} parameter that is not explicitly false does so. */
-    private static boolean isWatch(QueryParameters query) {
-        return query.first("watch")
-                .map(value -> !value.equalsIgnoreCase("false") && !value.equals("0"))
-                .orElse(false);
     }
 
     /** Returns the path after the subresource. Keeps a trailing slash, which matters to the proxy's backend. */

@@ -26,8 +26,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Proxies logs, exec, attach and port-forward to kubelets, and proxy requests to nodes, pods and services. Thread-safe. */
 public final class Connections {
-    private static final List<String> LOG_PARAMETERS = List.of(
-            "follow", "previous", "sinceSeconds", "sinceTime", "timestamps", "tailLines", "limitBytes", "stream");
+    private static final List<String> LOG_PARAMETERS =
+            List.of("sinceSeconds", "sinceTime", "tailLines", "limitBytes", "stream");
 
     /** As in {@code api/v1/nodes/NAME/proxy}. */
     private static final int CLUSTER_PROXY_SEGMENTS = 5;
@@ -187,6 +187,11 @@ public final class Connections {
 
     private static String logPath(Exchange exchange, JsonNode pod, String container) {
         StringBuilder query = new StringBuilder();
+        for (String name : List.of("follow", "previous", "timestamps")) {
+            if (exchange.query().flag(name)) {
+                append(query, name, "true");
+            }
+        }
         for (String name : LOG_PARAMETERS) {
             exchange.query().first(name).ifPresent(value -> append(query, name, value));
         }
