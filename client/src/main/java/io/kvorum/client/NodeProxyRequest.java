@@ -3,14 +3,12 @@ package io.kvorum.client;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.http.LocalCall;
-import io.kvorum.model.task.Threads;
+import io.kvorum.model.task.BoundedCall;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -26,21 +24,18 @@ public final class NodeProxyRequest {
     /** @throws KubernetesClientException unless the response is complete and has the status 200 */
     public static String send(KubernetesClient client, String method, String path) {
         LocalRequest local = Objects.requireNonNull(LocalRequest.of(client), "the client must be in-process");
-        FutureTask<String> response = new FutureTask<>(() -> read(local, method, path));
-        Threads.start("node-proxy-request", response);
         try {
-            return response.get(DEADLINE.toSeconds(), TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new KubernetesClientException("interrupted during %s %s".formatted(method, path), e);
-        } catch (TimeoutException e) {
-            throw new KubernetesClientException("%s %s timed out".formatted(method, path), e);
+            return BoundedCall.start(DEADLINE, () -> read(local, method, path)).result();
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof KubernetesClientException rejected
-                    ? rejected
-                    : new KubernetesClientException("%s %s failed: %s".formatted(method, path, e.getMessage()), e);
-        } finally {
-            response.cancel(true);
+            throw switch (e.getCause()) {
+                case KubernetesClientException rejected -> rejected;
+                case TimeoutException late ->
+                    new KubernetesClientException("%s %s timed out".formatted(method, path), late);
+                case InterruptedException stopped ->
+                    new KubernetesClientException("interrupted during %s %s".formatted(method, path), stopped);
+                case null, default ->
+                    new KubernetesClientException("%s %s failed: %s".formatted(method, path, e.getMessage()), e);
+            };
         }
     }
 

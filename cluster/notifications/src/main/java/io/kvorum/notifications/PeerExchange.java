@@ -2,6 +2,7 @@ package io.kvorum.notifications;
 
 import io.kvorum.http.CliConnection;
 import io.kvorum.model.UrlHost;
+import io.kvorum.model.task.BoundedCall;
 import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.Trust;
@@ -46,13 +47,13 @@ final class PeerExchange {
     List<PeerState> exchange(PeerState own, List<ClusterStatus.Server> servers) {
         byte[] body = JsonMapper.shared().writeValueAsBytes(own);
         SSLContext context = tls();
-        List<TimedCall<PeerState>> calls = servers.stream()
+        List<BoundedCall<PeerState>> calls = servers.stream()
                 .filter(peer ->
                         !peer.name().equals(server.name()) && !peer.address().isEmpty())
-                .map(peer -> new TimedCall<>(LIMIT, () -> request(peer, body, context)))
+                .map(peer -> BoundedCall.start(LIMIT, () -> request(peer, body, context)))
                 .toList();
         List<PeerState> states = new ArrayList<>();
-        for (TimedCall<PeerState> call : calls) {
+        for (BoundedCall<PeerState> call : calls) {
             try {
                 states.add(call.result());
             } catch (ExecutionException e) {

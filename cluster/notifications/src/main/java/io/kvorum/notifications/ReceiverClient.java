@@ -1,5 +1,6 @@
 package io.kvorum.notifications;
 
+import io.kvorum.model.task.BoundedCall;
 import io.kvorum.snapshot.s3.BucketFailure;
 import io.kvorum.snapshot.s3.ProxyRules;
 import io.kvorum.status.HealthProblem;
@@ -46,7 +47,7 @@ final class ReceiverClient {
      */
     void send(Notification notification, boolean isBacklog) {
         try {
-            new TimedCall<>(LIMIT, () -> switch (receiver.format()) {
+            BoundedCall.start(LIMIT, () -> switch (receiver.format()) {
                         case JSON, HEARTBEAT -> post(Payload.json(site, notification));
                         case SLACK -> post(Payload.slack(site, notification));
                         case NTFY -> post(Payload.ntfy(site, notification));

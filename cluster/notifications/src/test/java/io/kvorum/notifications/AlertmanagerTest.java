@@ -3,6 +3,7 @@ package io.kvorum.notifications;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.kvorum.model.task.BoundedCall;
 import io.kvorum.snapshot.s3.ProxyRules;
 import io.kvorum.status.HealthProblem;
 import io.kvorum.status.ProblemKind;
@@ -50,7 +51,7 @@ class AlertmanagerTest {
                         "--web.listen-address=127.0.0.1:0",
                         "--cluster.listen-address=")
                 .start();
-        url = new TimedCall<>(
+        url = BoundedCall.start(
                         Duration.ofSeconds(60),
                         () -> process.errorReader()
                                 .lines()

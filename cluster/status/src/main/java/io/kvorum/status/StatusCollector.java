@@ -1,5 +1,6 @@
 package io.kvorum.status;
 
+import io.kvorum.model.task.BoundedCall;
 import io.kvorum.status.DatastoreProbe.Member;
 import io.kvorum.status.DatastoreProbe.Usage;
 import io.kvorum.status.workload.Availability;
@@ -57,11 +58,11 @@ final class StatusCollector {
     }
 
     ClusterStatus collect() {
-        AsyncCall<List<HealthProblem>> addons = AsyncCall.start(listings.addonProblems());
-        AsyncCall<WorkloadObjects> workloads = AsyncCall.start(listings.workloads());
-        AsyncCall<Optional<String>> outage = AsyncCall.start(datastore::outage);
-        AsyncCall<Usage> usage = AsyncCall.start(datastore::usage);
-        AsyncCall<List<NodeState>> listing = AsyncCall.start(listings.nodes());
+        BoundedCall<List<HealthProblem>> addons = BoundedCall.start(LIMIT, listings.addonProblems());
+        BoundedCall<WorkloadObjects> workloads = BoundedCall.start(WORKLOAD_LIMIT, listings.workloads());
+        BoundedCall<Optional<String>> outage = BoundedCall.start(LIMIT, datastore::outage);
+        BoundedCall<Usage> usage = BoundedCall.start(LIMIT, datastore::usage);
+        BoundedCall<List<NodeState>> listing = BoundedCall.start(LIMIT, listings.nodes());
         List<NodeState> known =
                 datastore.isReplicated() ? List.of() : listing.within(LIMIT).orElse(List.of());
         List<Observation.Server> servers = query(datastore.members(known));
@@ -105,7 +106,7 @@ final class StatusCollector {
      * Returns the reason why the datastore is unavailable, or null. Waits for a slow read only if the read can still succeed. A member
      * still reports its leader for a moment after the majority is lost.
      */
-    private @Nullable String outage(AsyncCall<Optional<String>> read, List<Observation.Server> servers) {
+    private @Nullable String outage(BoundedCall<Optional<String>> read, List<Observation.Server> servers) {
         boolean canSucceed = datastore.replica().isConnected()
                 && (!datastore.isReplicated() || new ServerCount(servers).hasReachableMajority());
         return read.within(canSucceed ? LIMIT : PeerClient.CONNECT_LIMIT)
@@ -121,8 +122,8 @@ final class StatusCollector {
         Long before = datastore.replica().appliedIndex();
         List<Member> others =
                 members.stream().filter(member -> !member.isSelf()).toList();
-        List<AsyncCall<Optional<ServerReport>>> requests = others.stream()
-                .map(member -> AsyncCall.start(() -> peers.report(member.address())))
+        List<BoundedCall<Optional<ServerReport>>> requests = others.stream()
+                .map(member -> BoundedCall.start(LIMIT, () -> peers.report(member.address())))
                 .toList();
         List<Observation.Server> servers = new ArrayList<>();
         for (int i = 0; i < others.size(); i++) {

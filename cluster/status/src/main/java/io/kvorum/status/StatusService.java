@@ -2,6 +2,7 @@ package io.kvorum.status;
 
 import io.kvorum.http.Exchange;
 import io.kvorum.model.Version;
+import io.kvorum.model.task.BoundedCall;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.CertificateReport;
 import io.kvorum.pki.ClusterCaTrustManager;
@@ -97,8 +98,8 @@ public final class StatusService implements ServerComponent {
     }
 
     private ClusterStatus collect(StatusCollector collector) {
-        AsyncCall<BackupStatus.Report> backups = AsyncCall.start(server.backups());
-        AsyncCall<VolumeStatus.Report> volumes = AsyncCall.start(server.volumes());
+        var backups = BoundedCall.start(PeerClient.RESPONSE_LIMIT, server.backups());
+        var volumes = BoundedCall.start(PeerClient.RESPONSE_LIMIT, server.volumes());
         ClusterStatus collected = collector.collect();
         Duration limit = collected.quorum().isPresent() ? PeerClient.RESPONSE_LIMIT : PeerClient.CONNECT_LIMIT;
         ClusterStatus withVolumes = volumes.within(limit).map(collected::with).orElse(collected);

@@ -1,6 +1,7 @@
 package io.kvorum.status.doctor.probe;
 
 import io.kvorum.model.UrlHost;
+import io.kvorum.model.task.BoundedCall;
 import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.Pem;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** An HTTPS client that trusts only the cluster's CA, and uses no proxy. Callers bound each call with a {@link Probe}. Thread-safe. */
+/** An HTTPS client that trusts only the cluster's CA, and uses no proxy. Callers bound each call with a {@link BoundedCall}. Thread-safe. */
 final class ClusterClient implements AutoCloseable {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(8);
     private static final long MAX_BYTES = 32 << 20;
@@ -33,7 +34,7 @@ final class ClusterClient implements AutoCloseable {
     private final Fact<HttpClient> http;
 
     private ClusterClient(Callable<HttpClient> builder) {
-        this.http = Probe.start(Duration.ofSeconds(20), builder).await();
+        this.http = Fact.gather(Duration.ofSeconds(20), builder);
     }
 
     /**
@@ -118,7 +119,7 @@ final class ClusterClient implements AutoCloseable {
                     request, HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofString(), MAX_BYTES));
         } catch (IOException e) {
             throw new IOException(
-                    "no response from %s: %s".formatted(request.uri().getAuthority(), Probe.reason(e)), e);
+                    "no response from %s: %s".formatted(request.uri().getAuthority(), Fact.describe(e)), e);
         }
     }
 

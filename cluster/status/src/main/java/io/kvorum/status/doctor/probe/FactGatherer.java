@@ -1,5 +1,6 @@
 package io.kvorum.status.doctor.probe;
 
+import io.kvorum.model.task.BoundedCall;
 import io.kvorum.pki.Pem;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.Facts;
@@ -48,7 +49,8 @@ public final class FactGatherer implements AutoCloseable {
 
     private record Answer<T>(URI server, T value) {}
 
-    private record ServerProbes(Probe<HostFacts> host, Probe<ServerReport> report, Probe<List<String>> names) {}
+    private record ServerProbes(
+            BoundedCall<HostFacts> host, BoundedCall<ServerReport> report, BoundedCall<List<String>> names) {}
 
     public FactGatherer(LocalNode local, InstantSource clock) {
         this.local = local;
@@ -78,16 +80,16 @@ public final class FactGatherer implements AutoCloseable {
         var statuses = request(supervisor, privileged, "/v1-k3s/status", JsonNode.class);
         Fact<ServerReport> report = server == null
                 ? Fact.unknown(SERVERS_ONLY)
-                : Probe.firstKnown(request(supervisor, seeds, DoctorPaths.SERVER, ServerReport.class))
+                : firstKnown(request(supervisor, seeds, DoctorPaths.SERVER, ServerReport.class))
                         .map(Answer::value);
-        Fact<Answer<JsonNode>> nodeList = Probe.firstKnown(nodeLists);
+        Fact<Answer<JsonNode>> nodeList = firstKnown(nodeLists);
         Fact<List<NodeFacts>> nodes = nodeList.map(list -> NodeListReader.read(list.value()));
         var topology = Topology.of(local, lastKnown, report, nodes.known().orElse(List.of()));
 
-        var webhooks = Probe.start(WEBHOOK_LIMIT, () -> webhooks(nodeList.map(Answer::server)));
-        Fact<Probe<PlacementFacts>> placement = server == null
+        var webhooks = BoundedCall.start(WEBHOOK_LIMIT, () -> webhooks(nodeList.map(Answer::server)));
+        Fact<BoundedCall<PlacementFacts>> placement = server == null
                 ? Fact.unknown(SERVERS_ONLY)
-                : nodeList.map(list -> Probe.start(LIMIT, () -> placement(list.server())));
+                : nodeList.map(list -> BoundedCall.start(LIMIT, () -> placement(list.server())));
         List<Supplier<Peer>> peers = startPeers(topology);
         SortedMap<String, Fact<HostFacts>> hosts = new TreeMap<>(Map.of(local.name(), Fact.of(host)));
         SortedMap<String, Fact<ServerProfile>> profiles = new TreeMap<>();
@@ -95,26 +97,25 @@ public final class FactGatherer implements AutoCloseable {
         Fact<Peer.ClockOffset> localApi = null;
         if (server != null) {
             SortedMap<String, ServerProbes> others = startServers(topology);
-            localApi = Probe.start(LIMIT, () -> ClockProbe.measure(supervisor, server.url(), clock))
-                    .await();
+            localApi = Fact.gather(LIMIT, () -> ClockProbe.measure(supervisor, server.url(), clock));
             profiles.put(local.name(), localProfile(server));
             names.put(local.name(), localNames(server, localApi.value() != null));
             others.forEach((name, probes) -> {
-                hosts.put(name, probes.host().await());
-                profiles.put(name, probes.report().await().map(ServerReport::profile));
-                names.put(name, probes.names().await());
+                hosts.put(name, Fact.await(probes.host()));
+                profiles.put(name, Fact.await(probes.report()).map(ServerReport::profile));
+                names.put(name, Fact.await(probes.names()));
             });
         }
         List<Peer> measured = peers.stream().map(Supplier::get).toList();
         Fact<JsonNode> status = server == null
                 ? Fact.unknown(SERVERS_ONLY)
-                : Probe.firstKnown(statuses).map(Answer::value);
+                : firstKnown(statuses).map(Answer::value);
         return new Facts(
                 local,
                 localApi,
                 status,
                 server == null
-                        ? Probe.start(LIMIT, KubeletHealthProbe::brokenTasks).await()
+                        ? Fact.gather(LIMIT, KubeletHealthProbe::brokenTasks)
                         : Fact.unknown("available only on an agent"),
                 nodeList.map(Answer::value),
                 nodes,
@@ -124,8 +125,8 @@ public final class FactGatherer implements AutoCloseable {
                 hosts,
                 profiles,
                 names,
-                webhooks.await().flatMap(Function.identity()),
-                placement.flatMap(Probe::await),
+                Fact.await(webhooks).flatMap(Function.identity()),
+                placement.flatMap(Fact::await),
                 nodeList.flatMap(list -> lostNodes(list, measured)),
                 isSqliteDamaged(status));
     }
@@ -139,8 +140,7 @@ public final class FactGatherer implements AutoCloseable {
         if (names.isEmpty() || local.server() == null) {
             return Fact.of(Map.of());
         }
-        return Probe.start(LIMIT, () -> new NodeContentsProbe(api, nodeList.server(), nodeList.value()).read(names))
-                .await();
+        return Fact.gather(LIMIT, () -> new NodeContentsProbe(api, nodeList.server(), nodeList.value()).read(names));
     }
 
     /** Also checks the kind of datastore, because the marker remains after a restore, which moves to etcd. */
@@ -152,11 +152,21 @@ public final class FactGatherer implements AutoCloseable {
                 && Files.exists(local.host().dataDir().resolve("server/known-damage"));
     }
 
-    private static <T> List<Probe<Answer<T>>> request(
+    private static <T> List<BoundedCall<Answer<T>>> request(
             ClusterClient client, List<URI> servers, String path, Class<T> type) {
         return servers.stream()
-                .map(server -> Probe.start(LIMIT, () -> new Answer<>(server, client.read(server, path, type))))
+                .map(server -> BoundedCall.start(LIMIT, () -> new Answer<>(server, client.read(server, path, type))))
                 .toList();
+    }
+
+    /** Returns the result of the first call in the list that succeeds, or else the reason of the first one. */
+    private static <T> Fact<T> firstKnown(List<BoundedCall<T>> calls) {
+        return calls.stream()
+                .map(Fact::await)
+                .filter(fact -> fact.value() != null)
+                .findFirst()
+                .orElseGet(() ->
+                        calls.isEmpty() ? Fact.unknown("no server address is known") : Fact.await(calls.getFirst()));
     }
 
     private Fact<WebhookFacts> webhooks(Fact<URI> server) {
@@ -192,18 +202,18 @@ public final class FactGatherer implements AutoCloseable {
             probes.put(
                     target.name(),
                     new ServerProbes(
-                            Probe.start(LIMIT, () -> supervisor.read(url, DoctorPaths.HOST, HostFacts.class)),
-                            Probe.start(LIMIT, () -> supervisor.read(url, DoctorPaths.SERVER, ServerReport.class)),
-                            Probe.start(LIMIT, () -> presentedNames(url))));
+                            BoundedCall.start(LIMIT, () -> supervisor.read(url, DoctorPaths.HOST, HostFacts.class)),
+                            BoundedCall.start(
+                                    LIMIT, () -> supervisor.read(url, DoctorPaths.SERVER, ServerReport.class)),
+                            BoundedCall.start(LIMIT, () -> presentedNames(url))));
         }
         return probes;
     }
 
     /** Prefers the settings in effect to those in the configuration files. */
     private Fact<ServerProfile> localProfile(LocalNode.Server server) {
-        Fact<ServerReport> running = Probe.start(
-                        LIMIT, () -> supervisor.read(server.url(), DoctorPaths.SERVER, ServerReport.class))
-                .await();
+        Fact<ServerReport> running =
+                Fact.gather(LIMIT, () -> supervisor.read(server.url(), DoctorPaths.SERVER, ServerReport.class));
         if (running.value() != null) {
             return running.map(ServerReport::profile);
         }
@@ -214,12 +224,11 @@ public final class FactGatherer implements AutoCloseable {
 
     private Fact<List<String>> localNames(LocalNode.Server server, boolean isServing) {
         Path file = local.host().dataDir().resolve("server/tls/serving-kube-apiserver.crt");
-        return Probe.start(
-                        LIMIT,
-                        () -> isServing
-                                ? presentedNames(server.url())
-                                : names(Pem.certificates(file).getFirst()))
-                .await();
+        return Fact.gather(
+                LIMIT,
+                () -> isServing
+                        ? presentedNames(server.url())
+                        : names(Pem.certificates(file).getFirst()));
     }
 
     private List<String> presentedNames(URI server)

@@ -1,7 +1,9 @@
 package io.kvorum.status.doctor.probe;
 
 import io.kvorum.model.linux.ProcFile;
+import io.kvorum.model.task.BoundedCall;
 import io.kvorum.snapshots.restore.LocalSnapshots;
+import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.HostFacts;
 import io.kvorum.status.doctor.facts.HostPlan;
 import java.io.IOException;
@@ -39,15 +41,16 @@ public final class HostProbe {
 
     public static HostFacts measure(HostPlan plan) {
         HostPlan.Datastore datastore = plan.datastore();
-        var disks = Probe.start(LIMIT, () -> disks(plan));
-        var memory = Probe.start(LIMIT, () -> new HostFacts.Memory(meminfo("MemAvailable"), meminfo("MemTotal")));
-        var uplink = Probe.start(LIMIT, () -> uplink(plan.address()));
+        var disks = BoundedCall.start(LIMIT, () -> disks(plan));
+        var memory = BoundedCall.start(LIMIT, () -> new HostFacts.Memory(meminfo("MemAvailable"), meminfo("MemTotal")));
+        var uplink = BoundedCall.start(LIMIT, () -> uplink(plan.address()));
         if (datastore == null) {
-            return new HostFacts(disks.await(), memory.await(), uplink.await(), null, null);
+            return new HostFacts(Fact.await(disks), Fact.await(memory), Fact.await(uplink), null, null);
         }
-        var fsync = Probe.start(LIMIT, () -> fsync(plan.dataDir().resolve("server/db")));
-        var snapshots = Probe.start(LIMIT, () -> snapshots(plan.dataDir(), datastore));
-        return new HostFacts(disks.await(), memory.await(), uplink.await(), fsync.await(), snapshots.await());
+        var fsync = BoundedCall.start(LIMIT, () -> fsync(plan.dataDir().resolve("server/db")));
+        var snapshots = BoundedCall.start(LIMIT, () -> snapshots(plan.dataDir(), datastore));
+        return new HostFacts(
+                Fact.await(disks), Fact.await(memory), Fact.await(uplink), Fact.await(fsync), Fact.await(snapshots));
     }
 
     private static List<HostFacts.Disk> disks(HostPlan plan) throws IOException {

@@ -1,5 +1,7 @@
 package io.kvorum.status.doctor.probe;
 
+import io.kvorum.model.task.BoundedCall;
+import io.kvorum.status.doctor.facts.Fact;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -8,7 +10,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Reads the health endpoint of this host's kubelet. Callers bound the call with a {@link Probe}. Stateless. */
+/** Reads the health endpoint of this host's kubelet. Callers bound the call with a {@link BoundedCall}. Stateless. */
 final class KubeletHealthProbe {
     private static final URI HEALTH = URI.create("http://127.0.0.1:10248/healthz");
     private static final int MAX_BYTES = 64 << 10;
@@ -26,7 +28,7 @@ final class KubeletHealthProbe {
                 return tasks(body == null ? "" : new String(body.readNBytes(MAX_BYTES), StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
-            throw new IOException("cannot read %s: %s".formatted(HEALTH, Probe.reason(e)), e);
+            throw new IOException("cannot read %s: %s".formatted(HEALTH, Fact.describe(e)), e);
         } finally {
             connection.disconnect();
         }

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.Json;
 import io.kvorum.client.ListWatch;
 import io.kvorum.client.volume.VolumeMatch;
+import io.kvorum.model.task.BoundedCall;
 import io.kvorum.status.doctor.facts.NodeContents;
 import java.io.IOException;
 import java.net.URI;
@@ -14,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 
-/** Lists the pods and local volumes of nodes. Needs no quorum. Callers bound the call with a {@link Probe}. */
+/** Lists the pods and local volumes of nodes. Needs no quorum. Callers bound the call with a {@link BoundedCall}. */
 record NodeContentsProbe(ClusterClient api, URI server, JsonNode nodeList) {
     Map<String, NodeContents> read(List<String> names) throws IOException, InterruptedException {
         List<Node> nodes = items(nodeList, Node.class);

@@ -1,6 +1,8 @@
 package io.kvorum.status.doctor.probe;
 
 import io.kvorum.model.IpFamily;
+import io.kvorum.model.task.BoundedCall;
+import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.Peer;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -45,16 +47,16 @@ final class PeerProbe {
     /** Starts all measurements, and returns a function that waits for them. */
     Supplier<Peer> start(Target target) {
         String address = target.address();
-        SortedMap<Integer, Probe<Peer.PortState>> ports = new TreeMap<>();
-        target.ports().forEach(port -> ports.put(port, Probe.start(LIMIT, () -> connect(address, port))));
-        Probe<Boolean> vxlan = target.vxlanAddress().isEmpty()
+        SortedMap<Integer, BoundedCall<Peer.PortState>> ports = new TreeMap<>();
+        target.ports().forEach(port -> ports.put(port, BoundedCall.start(LIMIT, () -> connect(address, port))));
+        BoundedCall<Boolean> vxlan = target.vxlanAddress().isEmpty()
                 ? null
-                : Probe.start(LIMIT, () -> respondsThroughVxlan(target.vxlanAddress()));
-        var mtu = Probe.start(
+                : BoundedCall.start(LIMIT, () -> respondsThroughVxlan(target.vxlanAddress()));
+        var mtu = BoundedCall.start(
                 LIMIT,
                 () -> PathMtu.measure(address, HostProbe.uplink(localAddress).mtuBytes()));
         URI api = target.api();
-        var offset = Probe.start(
+        var offset = BoundedCall.start(
                 LIMIT,
                 () -> api == null
                         ? ClockProbe.measure(kubelets, ClusterClient.url(address, Peer.KUBELET_PORT), clock)
@@ -62,15 +64,15 @@ final class PeerProbe {
         return () -> {
             SortedMap<Integer, Peer.PortState> states = new TreeMap<>();
             ports.forEach(
-                    (port, probe) -> states.put(port, probe.await().known().orElse(Peer.PortState.NO_RESPONSE)));
+                    (port, probe) -> states.put(port, Fact.await(probe).known().orElse(Peer.PortState.NO_RESPONSE)));
             return new Peer(
                     target.name(),
                     address,
                     api != null,
                     states,
-                    vxlan == null ? null : vxlan.await(),
-                    mtu.await(),
-                    offset.await());
+                    vxlan == null ? null : Fact.await(vxlan),
+                    Fact.await(mtu),
+                    Fact.await(offset));
         };
     }
 

@@ -1,5 +1,6 @@
 package io.kvorum.status.doctor.probe;
 
+import io.kvorum.model.task.BoundedCall;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.WebhookFacts;
 import java.io.IOException;
@@ -45,8 +46,7 @@ final class WebhookProbe {
     }
 
     Fact<WebhookFacts> measure() {
-        return Probe.start(READ_LIMIT.multipliedBy(2), this::webhooks)
-                .await()
+        return Fact.gather(READ_LIMIT.multipliedBy(2), this::webhooks)
                 .map(webhooks -> new WebhookFacts(webhooks, webhooks.isEmpty() ? List.of() : dryRuns()));
     }
 
@@ -73,7 +73,7 @@ final class WebhookProbe {
                 && !webhook.path("rules").isEmpty();
         Fact<Boolean> lacksEndpoints = name.isEmpty() || !failsClosed
                 ? Fact.of(false)
-                : Probe.start(READ_LIMIT, () -> lacksEndpoints(namespace, name)).await();
+                : Fact.gather(READ_LIMIT, () -> lacksEndpoints(namespace, name));
         return new WebhookFacts.Webhook(
                 resource,
                 configuration,
@@ -106,17 +106,16 @@ final class WebhookProbe {
     }
 
     private List<WebhookFacts.DryRun> dryRuns() {
-        Map<String, Probe<WebhookFacts.Outcome>> writes = new LinkedHashMap<>();
+        Map<String, BoundedCall<WebhookFacts.Outcome>> writes = new LinkedHashMap<>();
         for (String namespace : List.of("default", "kube-system")) {
             for (Sample sample : SAMPLES) {
                 writes.put(
                         "a %s in %s".formatted(sample.kind(), namespace),
-                        Probe.start(WRITE_LIMIT, () -> dryRun(sample, namespace)));
+                        BoundedCall.start(WRITE_LIMIT, () -> dryRun(sample, namespace)));
             }
         }
         return writes.entrySet().stream()
-                .map(write ->
-                        new WebhookFacts.DryRun(write.getKey(), write.getValue().await()))
+                .map(write -> new WebhookFacts.DryRun(write.getKey(), Fact.await(write.getValue())))
                 .toList();
     }
 
