@@ -6,7 +6,7 @@ import io.kvorum.cli.process.HeapSizeController;
 import io.kvorum.cli.process.MappedFilePages;
 import io.kvorum.cli.process.StopSignal;
 import io.kvorum.model.task.TaskRegistry;
-import io.kvorum.server.Server;
+import io.kvorum.server.ServerProcess;
 import io.kvorum.server.config.FirstStart;
 import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.ServerConfig;
@@ -78,7 +78,7 @@ final class ServerCommand implements Callable<Integer> {
     private static int run(ServerConfig config, TaskRegistry tasks) throws InterruptedException {
         try (var signal = new StopSignal();
                 var heap = new HeapSizeController(MappedFilePages::release).start()) {
-            Optional<Server> started = signal.start(() -> Server.start(config, tasks));
+            Optional<ServerProcess> started = signal.start(() -> new ServerProcess(config, tasks));
             if (started.isPresent()) {
                 serve(started.get(), signal, heap);
             }
@@ -86,9 +86,10 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    private static void serve(Server started, StopSignal signal, HeapSizeController heap) throws InterruptedException {
+    private static void serve(ServerProcess started, StopSignal signal, HeapSizeController heap)
+            throws InterruptedException {
         var manager = SystemdNotifier.ofEnvironment();
-        try (Server server = started) {
+        try (ServerProcess server = started) {
             manager.ready();
             heap.nodeIsReady();
             server.awaitStop(signal.asked());

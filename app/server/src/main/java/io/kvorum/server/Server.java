@@ -19,7 +19,6 @@ import io.kvorum.datastore.StorageVersion;
 import io.kvorum.datastore.StoreGuard;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.helmcontroller.HelmChartController;
-import io.kvorum.http.BindFailed;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;
@@ -37,7 +36,6 @@ import io.kvorum.network.proxy.ServiceRuleRepair;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
-import io.kvorum.raft.MemberDamaged;
 import io.kvorum.secretsencryption.SecretsEncryption;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.failover.OutageReporter;
@@ -53,10 +51,10 @@ import io.kvorum.server.store.ExternalDatastore;
 import io.kvorum.server.store.RemoteEtcd;
 import io.kvorum.server.store.ServerFiles;
 import io.kvorum.server.store.ServerStore;
+import io.kvorum.server.store.StartAttempt;
 import io.kvorum.snapshots.UpgradeSnapshot;
 import io.kvorum.store.LeaderRole;
 import io.kvorum.store.Store;
-import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.NodeTunnels;
 import io.kvorum.supervisor.ServerComponent;
@@ -68,143 +66,117 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running server, and the composition root of {@code server}. The code lists the components in startup order; {@link #close} stops
- * them in reverse. Started and stopped by one thread.
+ * The composition root of {@code server}: lists the components in startup order, and stops them in reverse. It runs once;
+ * {@link ServerProcess} creates another one to restart. Started and closed by one thread.
  */
-public final class Server implements AutoCloseable {
+final class Server implements AutoCloseable {
+    static final Duration STORE_CHECK = Duration.ofSeconds(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
     private static final Duration BOOTSTRAP_LIMIT = Duration.ofMinutes(1);
     private static final Duration KUBELET_LIMIT = Duration.ofMinutes(2);
-    private static final Duration STORE_CHECK = Duration.ofSeconds(1);
     /** Time for in-flight requests to finish when the server stops. */
     private static final Duration DRAIN = Duration.ofSeconds(5);
 
     private final ServerConfig config;
     private final TaskRegistry taskRegistry;
+    private final Runnable stopCheck;
     private final InstantSource clock = InstantSource.system();
-    private long startNanos;
-    private ShutdownStack parts = new ShutdownStack();
+    private final long startNanos = System.nanoTime();
+    private final ShutdownStack parts = new ShutdownStack();
+    /** Closed when the real listener needs the port. */
+    private final ShutdownStack temporaryListener = new ShutdownStack();
+
+    private final StorageVersion storageVersion;
+    private final RestoreDirectories directories;
+    private final StoreGuard guard;
+    private final boolean isUpgrade;
     /** Null for embedded etcd. */
-    private @Nullable SelectedDatastore datastore;
+    private final @Nullable SelectedDatastore datastore;
 
-    private @Nullable ServerStore store;
-    private @Nullable HttpsServer listener;
-    private @Nullable VirtualIps virtualIps;
-    /** Holds the API port while the server restarts in-process. */
-    private @Nullable HttpsServer temporaryListener;
+    private final ServerStore store;
+    private Runnable handOverVirtualIps = () -> {};
+    private Runnable rejectNewConnections = () -> {};
+
     /**
-     * Opens when the server must stop during an in-process restart. Null during the first start, which a stop request cancels with an
-     * interrupt instead.
+     * Locks and checks the data directory, and selects the datastore. If it throws, nothing is left open.
+     *
+     * @param portHolder a listener that holds the API port during a restart, and that this server stops; null for none
      */
-    private @Nullable CountDownLatch stopRequest;
-
-    private Server(ServerConfig config, TaskRegistry taskRegistry) {
+    Server(ServerConfig config, TaskRegistry taskRegistry, StartAttempt attempt, @Nullable HttpsServer portHolder) {
         this.config = config;
         this.taskRegistry = taskRegistry;
-    }
-
-    /**
-     * Starts all components and returns when the node is ready to run pods.
-     *
-     * @throws OperatorError if startup fails; nothing is left running
-     */
-    public static Server start(ServerConfig config, TaskRegistry taskRegistry) {
-        var server = new Server(config, taskRegistry);
-        server.start(null);
-        return server;
-    }
-
-    /** Starts the components, and once more if the etcd member turns out to be damaged, to replace it or report the remedy. */
-    private void start(@Nullable MemberDamaged known) {
-        try {
-            startOnce(known);
-        } catch (RuntimeException e) {
-            Optional<MemberDamaged> found = MemberDamaged.in(e).or(this::storeDamage);
-            if (known != null || found.isEmpty()) {
-                throw e;
-            }
-            startOnce(found.get());
+        this.stopCheck = attempt.stopCheck();
+        if (portHolder != null) {
+            temporaryListener.started("temporary listener", () -> portHolder.stop(Duration.ZERO));
         }
-    }
-
-    private Optional<MemberDamaged> storeDamage() {
-        return store == null ? Optional.empty() : store.damage();
-    }
-
-    private void startOnce(@Nullable MemberDamaged damage) {
-        parts = new ShutdownStack();
-        listener = null;
-        startNanos = System.nanoTime();
         try {
-            startParts(damage);
-        } catch (BindFailed e) {
-            close();
-            throw new OperatorError(String.valueOf(e.getMessage()), e);
-        } catch (InterruptedException e) {
-            close();
-            Thread.currentThread().interrupt();
-            throw new OperatorError("interrupted while starting", e);
-        } catch (StoreException.Stopped e) {
-            try {
-                // Reports the cause with its remedy, for example that this server was removed while it was off.
-                serverStore().rejectStopped();
-            } finally {
-                closeUninterrupted();
+            C2CompilerPriority.giveWay();
+            parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
+            storageVersion = new StorageVersion(config.serverDirectory());
+            storageVersion.rejectNewer();
+            directories = new RestoreDirectories(config.serverDirectory(), config.agentDirectory());
+            directories.finish(clock.instant());
+            StagedCaRotation.takeOver(config.serverDirectory(), config.agentDirectory(), clock.instant());
+            guard = config.storeGuard(clock);
+            guard.checkSqlite();
+            isUpgrade = !storageVersion.isOfThisRelease() && SelectedDatastore.hasLocalData(config.datastoreSettings());
+            if (portHolder == null) {
+                ServerPorts.rejectTaken(config.listener());
             }
-            throw e;
+            if (config.runsAgent()) {
+                ServiceRuleRepair.run(ControlPlaneAddresses.of(config));
+            }
+            if (config.roles().usesRemoteEtcd()) {
+                datastore = null;
+                store = new RemoteEtcd(config, parts, clock);
+            } else {
+                datastore = SelectedDatastore.of(config.datastoreSettings()).orElse(null);
+                store = datastore == null
+                        ? new EmbeddedEtcd(config, guard, parts, clock, attempt)
+                        : new ExternalDatastore(config, datastore, guard, parts, clock);
+            }
         } catch (RuntimeException e) {
-            closeUninterrupted();
+            close();
             throw e;
         }
     }
 
-    /** Clears the interrupt flag while closing, because components wait for their threads to exit. */
-    private void closeUninterrupted() {
-        boolean wasInterrupted = Thread.interrupted();
-        close();
-        if (wasInterrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void startParts(@Nullable MemberDamaged damage) throws InterruptedException {
-        C2CompilerPriority.giveWay();
-        parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
-        var storageVersion = new StorageVersion(config.serverDirectory());
-        storageVersion.rejectNewer();
-        RestoreDirectories directories = completeInterruptedChanges();
-        var guard =
-                new StoreGuard(config.datastoreSettings(), config.snapshots().directory(), clock);
-        guard.checkSqlite();
-        boolean isUpgrade =
-                !storageVersion.isOfThisRelease() && SelectedDatastore.hasLocalData(config.datastoreSettings());
-        if (temporaryListener == null) {
-            ServerPorts.rejectTaken(config.listener());
-        }
-        if (config.runsAgent()) {
-            ServiceRuleRepair.run(ControlPlaneAddresses.of(config));
-        }
-        ServerStore store = selectStore(damage);
-        this.store = store;
+    /** Starts the components, and returns when the node is ready to run pods. After an exception, the caller closes the server. */
+    void start() throws InterruptedException {
         @Nullable ServerNode node = config.runsAgent() ? new ServerNode(config, parts, taskRegistry, clock) : null;
         ServerFiles files = store.prepare();
         logProgress("loaded keys and certificates");
-        @Nullable
-        ControlPlane plane = config.roles().isWitness()
-                ? null
-                : new ControlPlane(config.controlPlane(), files.certificates(), parts, taskRegistry, clock);
+        if (config.roles().isWitness()) {
+            ClusterMembership membership = openStore(files);
+            new Witness(config, parts, taskRegistry, clock)
+                    .start(
+                            (EmbeddedStore) store.store(),
+                            files,
+                            membership,
+                            (keys, endpoint) -> listen(files.certificates(), keys, endpoint));
+        } else {
+            var plane = new ControlPlane(config.controlPlane(), files.certificates(), parts, taskRegistry, clock);
+            ClusterMembership membership = openStore(files);
+            Serving serving = startApi(plane, files, membership);
+            logProgress("the API server is listening");
+            startApiClients(plane, files.certificates(), serving, node);
+        }
+        // Closed first, so that leadership moves before the other components stop.
+        parts.started("lead", store::handOverLeadership);
+        logProgress("the server is ready");
+    }
+
+    private ClusterMembership openStore(ServerFiles files) throws InterruptedException {
         ClusterMembership membership = store.open(files);
         logProgress("opened the datastore");
         guard.recordServed(datastore);
@@ -219,108 +191,41 @@ public final class Server implements AutoCloseable {
                         clock.instant())) {
             storageVersion.write();
         }
-        if (plane == null) {
-            new Witness(config, parts, taskRegistry, clock)
-                    .start(
-                            (EmbeddedStore) store.store(),
-                            files,
-                            membership,
-                            (keys, endpoint) -> listen(files.certificates(), keys, endpoint));
-        } else {
-            startControlPlane(plane, files, membership, node);
-        }
-        // Closed first, so that leadership moves before the other components stop.
-        parts.started("lead", store::handOverLeadership);
-        logProgress("the server is ready");
+        return membership;
     }
 
-    private ServerStore selectStore(@Nullable MemberDamaged damage) {
-        if (config.roles().usesRemoteEtcd()) {
-            return new RemoteEtcd(config, parts, clock);
-        }
-        datastore = SelectedDatastore.of(config.datastoreSettings()).orElse(null);
-        return datastore == null
-                ? new EmbeddedEtcd(config, parts, clock, damage, this::rejectStopRequest)
-                : new ExternalDatastore(config, datastore, parts, clock);
-    }
-
-    private void startControlPlane(
-            ControlPlane plane, ServerFiles files, ClusterMembership membership, @Nullable ServerNode node)
-            throws InterruptedException {
-        Serving serving = serve(plane, files, membership);
-        logProgress("the API server is listening");
-        config.failOver().announce();
-        config.failOver().hostSilence().ifPresent(limit -> reportOutages(files.certificates(), serving, limit));
-        @Nullable Kubelet kubelet = startVirtualIpsAndKubelet(node, files.certificates(), serving);
-        awaitBootstrap(serving.api());
-        plane.startLeaderTasks(serving.api(), serverStore().store(), serving.names()::reserved, leaderWork(serving));
-        if (config.roles()
-                .leaderRoles()
-                .contains(LeaderRole.CONTROLLERS)) { // A first server without them gets no pod CIDR.
-            awaitRunningPods(kubelet);
-        }
-        if (node != null) {
-            node.registerNodePassword(files.certificates(), serving);
-        }
-        serving.snapshots().start();
-        serving.backups().all().forEach(component -> started(component).start());
-        if (config.roles().servesApi()) {
-            startAddons(files.certificates(), serving);
-        }
-        serveMetrics(files.certificates(), serving.api());
-    }
-
-    private Serving serve(ControlPlane plane, ServerFiles files, ClusterMembership membership) {
-        Store store = serverStore().store();
+    /** Creates the API server and the components that have routes, and opens the API port. */
+    private Serving startApi(ControlPlane plane, ServerFiles files, ClusterMembership membership) {
         ServerCertificates certificates = files.certificates();
         started(membership);
-        var token = new TokenRotation(config.serverDirectory(), store, membership::otherServers, files.token());
-        SecretsEncryption secrets = started(SecretsEncryption.start(
-                files.secretsKeys(),
-                store,
-                token::password,
-                membership::fullServers,
-                files.member().id().toString(),
-                config.node().name(),
-                clock));
+        var token = new TokenRotation(config.serverDirectory(), store.store(), membership::otherServers, files.token());
+        SecretsEncryption secrets = startSecretsEncryption(files, token, membership);
         @Nullable NodeTunnels tunnels = config.cluster().isTunnelled() ? new NodeTunnels(new SecureRandom()) : null;
         ApiServer api = plane.startApi(
-                store,
+                store.store(),
                 membership,
                 tunnels == null ? KubeletTunnels.none() : tunnels::listener,
                 secrets.seal(),
                 secrets::hasEarlierRelease);
         EventRecorder events = startEvents(certificates, api);
         var cluster = new ClusterApi(api, certificates.supervisor());
-        ServerComponent snapshots = started(serverStore().snapshots(token::password, cluster, plane.metrics()));
-        var nameRecords = new ServerNameRecords(
-                store,
-                cluster,
-                files.member().id().toString(),
-                () -> membership.servers().stream()
-                        .map(server -> server.id().toString())
-                        .toList());
+        ServerComponent snapshots = started(store.snapshots(token::password, cluster, plane.metrics()));
         Certificates certificateManager = started(new Certificates(
                 config.certificates(),
-                new Certificates.Environment(certificates, store, nameRecords, plane.metrics(), clock),
+                new Certificates.Environment(
+                        certificates, store.store(), nameRecords(files, cluster, membership), plane.metrics(), clock),
                 files.names(),
                 token,
                 new NodeWarnings(events, config.node().name())
                         .certificateListener(() -> writeKubeconfig(certificates), clock)));
-        BackupStartup.Components backups = new BackupStartup(config, certificates, serverStore(), clock)
+        BackupStartup.Components backups = new BackupStartup(config, certificates, store, clock)
                 .create(api, membership, snapshots, token::password, plane.metrics());
-        long clusterId = store instanceof EmbeddedStore ? files.member().clusterId() : 0;
-        var volumes = new VolumeService(
-                cluster,
-                api::summaries,
-                () -> new History(clusterId, store.status().revision().value()),
-                plane.metrics(),
-                clock);
+        var volumes = new VolumeService(cluster, api::summaries, history(files), plane.metrics(), clock);
         List<ServerComponent> health = HealthComponents.create(
                 new ServerContext(
                         config,
                         certificates,
-                        serverStore(),
+                        store,
                         membership,
                         api,
                         events,
@@ -332,8 +237,8 @@ public final class Server implements AutoCloseable {
                         clock),
                 datastore);
         health.forEach(this::started);
-        NodeRevocations revocations =
-                started(new NodeRevocations(store, membership, cluster, api.revokedNodes(), api::secretsReadableBy));
+        NodeRevocations revocations = started(
+                new NodeRevocations(store.store(), membership, cluster, api.revokedNodes(), api::secretsReadableBy));
         List<ServerComponent> routed =
                 new ArrayList<>(List.of(membership, secrets, snapshots, certificateManager, revocations, volumes));
         routed.addAll(health);
@@ -354,6 +259,93 @@ public final class Server implements AutoCloseable {
         return new Serving(api, events, membership, snapshots, certificateManager, revocations, backups, volumes);
     }
 
+    private SecretsEncryption startSecretsEncryption(
+            ServerFiles files, TokenRotation token, ClusterMembership membership) {
+        return started(SecretsEncryption.start(
+                files.secretsKeys(),
+                store.store(),
+                token::password,
+                membership::fullServers,
+                files.member().id().toString(),
+                config.node().name(),
+                clock));
+    }
+
+    private EventRecorder startEvents(ServerCertificates certificates, ApiServer api) {
+        KubernetesClient client = parts.started(
+                "events' client", client("k3s-supervisor", api, certificates.live(certificates.supervisor())));
+        return parts.started(
+                "events",
+                new EventRecorder(
+                        new ObjectApi(client), "k3s-supervisor", config.node().name(), clock));
+    }
+
+    private ServerNameRecords nameRecords(ServerFiles files, ClusterApi cluster, ClusterMembership membership) {
+        return new ServerNameRecords(
+                store.store(),
+                cluster,
+                files.member().id().toString(),
+                () -> membership.servers().stream()
+                        .map(server -> server.id().toString())
+                        .toList());
+    }
+
+    private Supplier<History> history(ServerFiles files) {
+        Store opened = store.store();
+        long clusterId = opened instanceof EmbeddedStore ? files.member().clusterId() : 0;
+        return () -> new History(clusterId, opened.status().revision().value());
+    }
+
+    private HttpsServer listen(ServerCertificates certificates, ReloadableKeyManager keys, Endpoint endpoint) {
+        temporaryListener.close();
+        var server = new HttpsServer(
+                HttpConfig.listeningOn(ServerPorts.listen(config.listener())),
+                new Tls(
+                        keys,
+                        Trust.in(certificates.clientAuthorities()),
+                        ClientCertificates.WANTED,
+                        config.controlPlane().apiTls()),
+                endpoint);
+        server.start();
+        rejectNewConnections = server::rejectNew;
+        store.onMemberStop(server::rejectNew);
+        parts.started("HTTPS listener", () -> server.stop(DRAIN));
+        return server;
+    }
+
+    private void writeKubeconfig(ServerCertificates certificates) {
+        AdminKubeconfigFile.write(
+                config.kubeconfig(),
+                certificates.serverCaPem(),
+                certificates.admin(),
+                config.listener().url());
+    }
+
+    /** Starts the components that use the API: the kubelet, the leader's tasks and the add-ons. */
+    private void startApiClients(
+            ControlPlane plane, ServerCertificates certificates, Serving serving, @Nullable ServerNode node)
+            throws InterruptedException {
+        config.failOver().announce();
+        config.failOver().hostSilence().ifPresent(limit -> reportOutages(certificates, serving, limit));
+        @Nullable Kubelet kubelet = startVirtualIpsAndKubelet(node, certificates, serving);
+        awaitBootstrap(serving.api());
+        plane.startLeaderTasks(serving.api(), store.store(), serving.names()::reserved, leaderWork(serving));
+        if (config.roles()
+                .leaderRoles()
+                .contains(LeaderRole.CONTROLLERS)) { // A first server without them gets no pod CIDR.
+            awaitRunningPods(kubelet);
+        }
+        if (node != null) {
+            node.registerNodePassword(certificates, serving);
+        }
+        serving.snapshots().start();
+        serving.backups().all().forEach(component -> started(component).start());
+        if (config.roles().servesApi()) {
+            startAddons(certificates, serving);
+        }
+        serveMetrics(certificates, serving.api());
+    }
+
     private void reportOutages(ServerCertificates certificates, Serving serving, Duration hostSilence) {
         KubernetesClient client =
                 client("outage-reporter", serving.api(), certificates.live(certificates.supervisor()));
@@ -365,19 +357,16 @@ public final class Server implements AutoCloseable {
 
     private @Nullable Kubelet startVirtualIpsAndKubelet(
             @Nullable ServerNode node, ServerCertificates certificates, Serving serving) throws InterruptedException {
+        @Nullable VirtualIps virtualIps = null;
         if (VirtualIps.areConfigured(config)) {
-            virtualIps = parts.started(
-                    "virtual IPs", new VirtualIps(config, serverStore().store(), certificates, serving));
+            virtualIps = parts.started("virtual IPs", new VirtualIps(config, store.store(), certificates, serving));
+            handOverVirtualIps = virtualIps::handOver;
         }
         @Nullable Kubelet kubelet = node == null ? null : node.startKubelet(certificates, serving);
         if (virtualIps != null && kubelet != null) {
             virtualIps.followProxyOf(kubelet);
         }
         return kubelet;
-    }
-
-    private ServerStore serverStore() {
-        return Objects.requireNonNull(store);
     }
 
     /**
@@ -393,19 +382,6 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /**
-     * Waits until the node is ready to run pods. Returns early if a datastore migration is pending, because other servers cannot join
-     * before the migration.
-     */
-    private void awaitRunningPods(@Nullable Kubelet kubelet) throws InterruptedException {
-        if (kubelet != null
-                && !whileStoreServes(
-                        KUBELET_LIMIT,
-                        limit -> serverStore().isMigrationPending() || kubelet.awaitRunningPods(limit))) {
-            LOG.atWarn().addKeyValue("waited", KUBELET_LIMIT).log("the kubelet is not ready to run pods yet");
-        }
-    }
-
     private ControlPlane.LeaderWork leaderWork(Serving serving) {
         Consumer<String> warning =
                 new NodeWarnings(serving.events(), config.node().name()).withReason(UnreachableMembers.REASON);
@@ -416,11 +392,15 @@ public final class Server implements AutoCloseable {
                 new PackagedComponents(config, clock)::lead);
     }
 
-    private void serveMetrics(ServerCertificates certificates, ApiServer api) {
-        if (!config.disabled().contains(MetricsApi.NAME)) {
-            KubernetesClient client = parts.started(
-                    MetricsApi.NAME, client(MetricsApi.NAME, api, certificates.live(certificates.supervisor())));
-            api.serveToo(MetricsApi.GROUP, MetricsApi.VERSION, new MetricsApi(client, clock));
+    /**
+     * Waits until the node is ready to run pods. Returns early if a datastore migration is pending, because other servers cannot join
+     * before the migration.
+     */
+    private void awaitRunningPods(@Nullable Kubelet kubelet) throws InterruptedException {
+        if (kubelet != null
+                && !whileStoreServes(
+                        KUBELET_LIMIT, limit -> store.isMigrationPending() || kubelet.awaitRunningPods(limit))) {
+            LOG.atWarn().addKeyValue("waited", KUBELET_LIMIT).log("the kubelet is not ready to run pods yet");
         }
     }
 
@@ -438,50 +418,16 @@ public final class Server implements AutoCloseable {
                 .start();
     }
 
+    private void serveMetrics(ServerCertificates certificates, ApiServer api) {
+        if (!config.disabled().contains(MetricsApi.NAME)) {
+            KubernetesClient client = parts.started(
+                    MetricsApi.NAME, client(MetricsApi.NAME, api, certificates.live(certificates.supervisor())));
+            api.serveToo(MetricsApi.GROUP, MetricsApi.VERSION, new MetricsApi(client, clock));
+        }
+    }
+
     private <T extends ServerComponent> T started(T part) {
         return parts.started(part.name(), part);
-    }
-
-    /** Completes an interrupted restore or CA rotation. */
-    private RestoreDirectories completeInterruptedChanges() {
-        var directories = new RestoreDirectories(config.serverDirectory(), config.agentDirectory());
-        directories.finish(clock.instant());
-        StagedCaRotation.takeOver(config.serverDirectory(), config.agentDirectory(), clock.instant());
-        return directories;
-    }
-
-    private EventRecorder startEvents(ServerCertificates certificates, ApiServer api) {
-        KubernetesClient client = parts.started(
-                "events' client", client("k3s-supervisor", api, certificates.live(certificates.supervisor())));
-        return parts.started(
-                "events",
-                new EventRecorder(
-                        new ObjectApi(client), "k3s-supervisor", config.node().name(), clock));
-    }
-
-    private void writeKubeconfig(ServerCertificates certificates) {
-        AdminKubeconfigFile.write(
-                config.kubeconfig(),
-                certificates.serverCaPem(),
-                certificates.admin(),
-                config.listener().url());
-    }
-
-    private HttpsServer listen(ServerCertificates certificates, ReloadableKeyManager keys, Endpoint endpoint) {
-        closeTemporaryListener();
-        var server = new HttpsServer(
-                HttpConfig.listeningOn(ServerPorts.listen(config.listener())),
-                new Tls(
-                        keys,
-                        Trust.in(certificates.clientAuthorities()),
-                        ClientCertificates.WANTED,
-                        config.controlPlane().apiTls()),
-                endpoint);
-        server.start();
-        listener = server;
-        serverStore().onMemberStop(server::rejectNew);
-        parts.started("HTTPS listener", () -> server.stop(DRAIN));
-        return server;
     }
 
     static KubernetesClient client(String program, ApiServer api, ReloadableKeyManager keys) {
@@ -511,14 +457,8 @@ public final class Server implements AutoCloseable {
     }
 
     private void rejectStopped() {
-        serverStore().rejectStopped();
-        rejectStopRequest();
-    }
-
-    private void rejectStopRequest() {
-        if (stopRequest != null && stopRequest.getCount() == 0) {
-            throw new OperatorError("received a stop request during startup");
-        }
+        store.rejectStopped();
+        stopCheck.run();
     }
 
     private void logProgress(String what) {
@@ -527,63 +467,31 @@ public final class Server implements AutoCloseable {
                 .log(what);
     }
 
-    /**
-     * Blocks until a stop is requested. Restarts the server in-process when it must migrate to embedded etcd or replace its member.
-     *
-     * @throws OperatorError if the server can no longer serve, for example after its removal from the cluster
-     */
-    public void awaitStop(CountDownLatch asked) throws InterruptedException {
-        while (!asked.await(STORE_CHECK.toMillis(), TimeUnit.MILLISECONDS)) {
-            try {
-                serverStore().rejectStopped();
-            } catch (OperatorError e) {
-                MemberDamaged damage = storeDamage().orElseThrow(() -> e);
-                LOG.atWarn()
-                        .addKeyValue("reason", damage.getMessage())
-                        .log("restarting because the etcd data is damaged");
-                close();
-                restart(asked, damage);
-            }
-            if (serverStore().isMigrationPending()) {
-                LOG.atInfo().log("restarting to migrate to embedded etcd, as requested by a client or another server");
-                Objects.requireNonNull(listener).rejectNew();
-                temporaryListener = UnavailableApi.open(config);
-                restart(asked, null);
-            }
-        }
+    ServerStore store() {
+        return store;
     }
 
-    /** Restarts all components within this process. Containers keep running. */
-    private void restart(CountDownLatch asked, @Nullable MemberDamaged damage) {
+    /** Frees the API port. In-flight requests continue. */
+    void rejectNewConnections() {
+        rejectNewConnections.run();
+    }
+
+    /** Stops the components in reverse order. Containers keep running. */
+    void stopComponents() {
         parts.close();
-        stopRequest = asked;
-        try {
-            start(damage);
-        } catch (OperatorError e) {
-            if (asked.getCount() > 0) {
-                throw e;
-            }
-            LOG.atInfo().addKeyValue("reason", e.getMessage()).log("the server was stopped during its restart");
-        }
-    }
-
-    private void closeTemporaryListener() {
-        if (temporaryListener != null) {
-            temporaryListener.stop(Duration.ZERO);
-            temporaryListener = null;
-        }
     }
 
     /** Stops the server. First moves the virtual IPs and rejects new connections, so that clients fail over. In-flight requests may finish. */
     @Override
     public void close() {
-        if (virtualIps != null) {
-            virtualIps.handOver();
+        // Components wait for their threads to exit, which an interrupt would prevent.
+        boolean wasInterrupted = Thread.interrupted();
+        handOverVirtualIps.run();
+        rejectNewConnections();
+        temporaryListener.close();
+        stopComponents();
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
         }
-        if (listener != null) {
-            listener.rejectNew();
-        }
-        closeTemporaryListener();
-        parts.close();
     }
 }

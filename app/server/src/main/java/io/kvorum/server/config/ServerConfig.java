@@ -7,6 +7,7 @@ import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.controlplane.FailoverProfile;
 import io.kvorum.datastore.DatastoreSettings;
+import io.kvorum.datastore.StoreGuard;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
 import io.kvorum.membership.JoinSettings;
 import io.kvorum.model.IpNetwork;
@@ -20,6 +21,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -340,6 +342,10 @@ public record ServerConfig(
                 cluster.joins(),
                 tokens.token(),
                 plane::quotaBytes);
+    }
+
+    public StoreGuard storeGuard(InstantSource clock) {
+        return new StoreGuard(datastoreSettings(), snapshots.directory(), clock);
     }
 
     public JoinSettings joinSettings() {

@@ -54,30 +54,18 @@ public final class EmbeddedEtcd implements ServerStore {
     private final ServerConfig config;
     private final ShutdownStack parts;
     private final InstantSource clock;
-    private final @Nullable MemberDamaged previousDamage;
-    private final Runnable stopCheck;
+    private final StoreGuard guard;
+    private final StartAttempt attempt;
     private StoreOrigin origin = StoreOrigin.DISK;
     private @Nullable ServerJoin join;
     private @Nullable EmbeddedStore store;
     private @Nullable LeaderHandover handover;
 
     /** @param parts collects the started components */
-    public EmbeddedEtcd(ServerConfig config, ShutdownStack parts, InstantSource clock) {
-        this(config, parts, clock, null, () -> {});
-    }
-
-    /**
-     * @param damage the damage that ended the previous attempt; null for none
-     * @param stopCheck runs while waiting for other servers, and throws to end the wait
-     */
     public EmbeddedEtcd(
-            ServerConfig config,
-            ShutdownStack parts,
-            InstantSource clock,
-            @Nullable MemberDamaged damage,
-            Runnable stopCheck) {
-        this.previousDamage = damage;
-        this.stopCheck = stopCheck;
+            ServerConfig config, StoreGuard guard, ShutdownStack parts, InstantSource clock, StartAttempt attempt) {
+        this.guard = guard;
+        this.attempt = attempt;
         this.config = config;
         this.parts = parts;
         this.clock = clock;
@@ -94,9 +82,7 @@ public final class EmbeddedEtcd implements ServerStore {
                         clock,
                         new RestoreDirectories(config.serverDirectory(), config.agentDirectory()))
                 .run();
-        var guard =
-                new StoreGuard(config.datastoreSettings(), config.snapshots().directory(), clock);
-        MemberRecovery.Start start = new MemberRecovery(config, guard, stopCheck).prepare(previousDamage);
+        MemberRecovery.Start start = new MemberRecovery(config, guard, attempt.stopCheck()).prepare(attempt.damage());
         origin = start.origin();
         join = start.join();
         MemberIdentity member =

@@ -68,13 +68,16 @@ public final class ExternalDatastore implements ServerStore {
 
     /** @param parts collects the started components */
     public ExternalDatastore(
-            ServerConfig config, SelectedDatastore datastore, ShutdownStack parts, InstantSource clock) {
+            ServerConfig config,
+            SelectedDatastore datastore,
+            StoreGuard guard,
+            ShutdownStack parts,
+            InstantSource clock) {
         this.config = config;
         this.datastore = datastore;
         this.parts = parts;
         this.clock = clock;
-        this.guard =
-                new StoreGuard(config.datastoreSettings(), config.snapshots().directory(), clock);
+        this.guard = guard;
         this.changeOver = new MigrationRequest(config.serverDirectory());
     }
 

@@ -2,7 +2,6 @@ package io.kvorum.server.store;
 
 import io.kvorum.controlplane.DataDirectoryLock;
 import io.kvorum.datastore.ClusterReset;
-import io.kvorum.datastore.StoreGuard;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
 import io.kvorum.raft.MemberDamaged;
@@ -37,8 +36,7 @@ public final class ServerReset {
             throw new UncheckedIOException("cluster reset failed", e);
         } catch (MemberDamaged | OperatorError e) {
             MemberDamaged damage = MemberDamaged.in(e).orElseThrow(() -> e);
-            throw new StoreGuard(config.datastoreSettings(), config.snapshots().directory(), clock)
-                    .refusal(String.valueOf(damage.getMessage()));
+            throw config.storeGuard(clock).refusal(String.valueOf(damage.getMessage()));
         }
     }
 

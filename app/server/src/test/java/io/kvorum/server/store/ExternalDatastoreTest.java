@@ -71,7 +71,8 @@ class ExternalDatastoreTest {
 
     private ExternalDatastore datastore(String server, SelectedDatastore.Opening opening, String... flags) {
         var chosen = new SelectedDatastore("the database", true, "dump it", null, opening);
-        return new ExternalDatastore(config(server, flags), chosen, parts, CLOCK);
+        var config = config(server, flags);
+        return new ExternalDatastore(config, chosen, config.storeGuard(CLOCK), parts, CLOCK);
     }
 
     @Test
@@ -175,7 +176,8 @@ class ExternalDatastoreTest {
 
     private ExternalDatastore sqlite(String... flags) {
         var sqlite = new SelectedDatastore("SQLite", false, "copy it", directory.resolve("db/db/state.db"), _ -> store);
-        return new ExternalDatastore(config("first", flags), sqlite, parts, CLOCK);
+        var config = config("first", flags);
+        return new ExternalDatastore(config, sqlite, config.storeGuard(CLOCK), parts, CLOCK);
     }
 
     @Test

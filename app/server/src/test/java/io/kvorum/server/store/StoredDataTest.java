@@ -212,14 +212,16 @@ class StoredDataTest {
 
     private OpenStore openSqlite(ServerConfig config, SelectedDatastore sqlite, ShutdownStack parts)
             throws InterruptedException {
-        var datastore = new ExternalDatastore(config, sqlite, parts, clock);
+        var datastore = new ExternalDatastore(config, sqlite, config.storeGuard(clock), parts, clock);
         ServerFiles files = datastore.prepare();
         return new OpenStore(datastore.store(), files);
     }
 
     private OpenStore openEtcd(ServerConfig config, ShutdownStack parts) throws InterruptedException {
         assertThat(StoreOrigin.of(config.serverDirectory(), false)).isEqualTo(StoreOrigin.DISK);
-        ServerFiles files = new EmbeddedEtcd(config, parts, clock).prepare();
+        ServerFiles files = new EmbeddedEtcd(
+                        config, config.storeGuard(clock), parts, clock, new StartAttempt(null, () -> {}))
+                .prepare();
         EmbeddedStore store = EmbeddedStoreStartup.open(
                         config.controlPlane(),
                         files.certificates(),
