@@ -57,6 +57,8 @@ class SiteBenchmark {
                 .isNotEmpty();
         table.remark("`./dev bench site` measures the outages that a client of three servers sees at the virtual IP.");
         table.remark("See the [method](../README.md#application-availability).");
+        table.remark(
+                "The restart rows omit the DNS target: the lookups of a node's pods fail for as long as Kvorum restarts there.");
         Path results = Lab.repository()
                 .resolve(selected.equals(DRILLS) && RUNS >= 3 ? "tests/bench/results" : "target/results");
         String name = lab.network() == NetworkShape.IPV4
