@@ -66,7 +66,7 @@ observations:
   reason: "Both reject the same field with a 422, but upstream's message names Go types."}
 - {name: '^pod_termination/grace_period_is_shortened: outlasts', source: 'https://github.com/kubernetes/kubernetes/pull/113883',
   reason: "Upstream's kubelet ignores the shorter period because of a known bug, so the container outlives its deletionTimestamp."}
-- {name: '^pod_termination/phase_is_set_to_failed_by_another_client: reason$', source: docs/operating/known-limitations.md,
+- {name: '^pod_termination/phase_is_set_to_failed_by_another_client: reason$', source: docs/reference/known-limitations.md,
   reason: 'Kvorum keeps the reason, because a kubelet that starts from stored pods cannot tell it from one that it wrote before.'}
 - {name: '^pod_security_admission/baseline_container_checks: procMount$', source: 'https://kubernetes.io/docs/concepts/workloads/pods/user-namespaces/',
    reason: 'Since 1.35, the baseline standard allows an unmasked /proc in a user namespace.'}

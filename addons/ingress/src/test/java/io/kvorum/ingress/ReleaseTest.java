@@ -353,7 +353,7 @@ class ReleaseTest {
     @Test
     void theExamplesOfTheManualAreSupported() throws IOException {
         List<String> examples = Pattern.compile("(?s)```yaml\\n(.*?)```")
-                .matcher(Files.readString(Path.of("../../docs/operating/ingress.md")))
+                .matcher(Files.readString(Path.of("../../docs/reference/ingress.md")))
                 .results()
                 .map(fence -> JsonTrees.ofYaml(fence.group(1))
                         .at("/spec/valuesContent")

@@ -19,7 +19,7 @@ class DocumentedFiguresTest {
                 .contains("The heap limit is half of the host's memory")
                 .contains("a cache of 1/%d of the heap limit, and at least %d MB"
                         .formatted(largeHeap / valueBytes(largeHeap), valueBytes(0) / MIB));
-        assertThat(text("docs/operating/datastores.md"))
+        assertThat(text("docs/reference/datastores.md"))
                 .contains("which is %d MB on a 2 GB host".formatted(valueBytes(GIB) / MIB));
     }
 

@@ -189,7 +189,7 @@ class ApiBreadthTest {
         server.shell()
                 .run(HELM_LIMIT, List.of(helms().findFirst().orElseThrow(), "package", chart, "-d", charts.toString()))
                 .expectSuccess();
-        String text = DocumentedCommands.read(List.of(root.resolve("docs/operating/helm.md")), "")
+        String text = DocumentedCommands.read(List.of(root.resolve("docs/reference/helm.md")), "")
                 .takeFile("apiVersion: helm.cattle.io/v1", Map.of());
         Path file = data.resolve("manifests/shop.yaml");
 

@@ -49,15 +49,7 @@ final class ManualCommandsTest {
 
     @BeforeAll
     static void boot() throws IOException {
-        Path root = Lab.repository();
-        List<Path> files = new ArrayList<>(List.of(root.resolve("README.md")));
-        try (var operating = Files.list(root.resolve("docs/operating"))) {
-            operating
-                    .filter(page -> !page.endsWith(SiteSetupTest.PAGE))
-                    .sorted()
-                    .forEach(files::add);
-        }
-        pages = DocumentedCommands.read(files, "tuning.md");
+        pages = Manual.commands();
         commands = new ManualCommandRunner(machines, pages);
         recovery = new RecoveryProcedures(commands, TIMINGS);
         for (String host : List.of("h1", "h2", "h3")) {

@@ -82,7 +82,7 @@ class TraefikIsolationTest {
     @Test
     @Order(3)
     void thePolicyOfTheManualLimitsHelmChartsToKubeSystem() throws IOException {
-        String page = Files.readString(Lab.repository().resolve("docs/operating/helm.md"));
+        String page = Files.readString(Lab.repository().resolve("docs/reference/helm.md"));
         String chart = """
                 apiVersion: helm.cattle.io/v1
                 kind: %s

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The procedures of docs/operating/network-options.md that change the network of a running cluster. */
+/** The procedures of docs/reference/network-options.md that change the network of a running cluster. */
 @Tag("shapes")
 class NetworkChangeTest {
     @RegisterExtension
