@@ -49,12 +49,12 @@ cases:
 - {case: '^apply the scale$', responses: 'request to convert CR', reason: Upstream fails with a 500., source: the recorded response}
 - {case: 'a taken health port', responses: 'failed to allocate requested HealthCheck', reason: Upstream rejects it with a 500 and Kvorum with a 422.,
   source: the recorded response}
-- {case: '^metric kubernetes_feature_enabled$', reason: Kvorum has no feature gates to set., source: docs/operating/monitoring.md}
+- {case: '^metric kubernetes_feature_enabled$', reason: Kvorum has no feature gates to set., source: docs/reference/monitoring.md}
 - {case: '^/openapi/v3/.* as protobuf$', reason: OpenAPI v3 is served only as JSON., source: docs/decisions/catalogue.md}
 
 # Workload observations, by "area/scenario: observation".
 observations:
-- {name: '^auth/token_secret: extra$', reason: The token of a Secret is a bound token and has a credential ID., source: docs/operating/k3s.md}
+- {name: '^auth/token_secret: extra$', reason: The token of a Secret is a bound token and has a credential ID., source: docs/reference/k3s-differences.md}
 - {name: '^operator_resources/transition_rules: (create|size|ports)', source: 'Kubernetes 1.35, not confirmed on a running cluster',
   reason: 'Since 1.35, a failed rule shows a scalar value instead of its type, and nothing for an object or list.'}
 - {name: '^volume_scheduling/bound_volume_on_another_node: conflict$', reason: The message also names the nodes that can reach the volume.,

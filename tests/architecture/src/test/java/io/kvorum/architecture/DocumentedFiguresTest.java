@@ -15,8 +15,8 @@ class DocumentedFiguresTest {
         long largeHeap = 64 * GIB;
 
         assertThat(text("dist/launcher/jvm.options")).contains("-XX:MaxRAMPercentage=50 ");
-        assertThat(text("docs/operating/limits.md"))
-                .contains("The heap limit is half of the host's memory")
+        assertThat(text("docs/operating/limits.md")).contains("The heap limit is half of the host's memory");
+        assertThat(text("docs/reference/limits.md"))
                 .contains("a cache of 1/%d of the heap limit, and at least %d MB"
                         .formatted(largeHeap / valueBytes(largeHeap), valueBytes(0) / MIB));
         assertThat(text("docs/reference/datastores.md"))

@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 class MonitoringFilesTest {
     private static final Path RULES = SHIPPED.resolve("alerts.yaml");
     private static final Path RULE_TESTS = TESTS.resolve("alerts-test.yaml");
-    private static final Path MANUAL = Lab.repository().resolve("docs/operating/monitoring.md");
+    private static final Path MANUAL = Lab.repository().resolve("docs/reference/monitoring.md");
     private static final List<String> ALERTS = find(RULES, "- alert: (\\w+)");
 
     @Test

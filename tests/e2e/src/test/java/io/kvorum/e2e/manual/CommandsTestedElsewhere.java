@@ -40,6 +40,7 @@ final class CommandsTestedElsewhere {
         Stream.of(SiteSetupTest.CREATE_KEY, SiteSetupTest.VERIFY_SCRIPT)
                 .forEach(command -> reasons.put(command, "SiteSetupTest runs it"));
         reasons.put("k3s ctr images import", "AgentsTest and PowerCutTest");
+        reasons.put("./dev docs", "ManualSiteTest runs the script that it calls");
         reasons.put("./dev release", "creates the release that the lab hosts install");
         reasons.put("./dev release --url ADDRESS", "creates the release that the lab hosts install");
         reasons.put("./quickstart", "needs five hosts; QuickStartTest runs it with one server");
