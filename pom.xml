@@ -18,6 +18,7 @@
   <modules>
     <module>base/model</module>
     <module>base/files</module>
+    <module>base/process</module>
     <module>base/catalogue-generator</module>
     <module>base/apimachinery</module>
     <module>base/pki</module>
@@ -605,6 +606,11 @@
       <dependency>
         <groupId>io.kvorum</groupId>
         <artifactId>status</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kvorum</groupId>
+        <artifactId>process</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -3,18 +3,19 @@ package io.kvorum.cli;
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.model.OperatorError;
+import io.kvorum.process.CommandFailed;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Spec;
             "so that `curl https://ADDRESS:2379/health` works without --cacert."
         })
 final class CertificateTrustCommand implements Callable<Integer> {
-    private static final int LIMIT_SECONDS = 60;
+    private static final Duration LIMIT = Duration.ofMinutes(1);
 
     /** A Linux distribution's directory of trust anchors, and the command that updates the trust store from it. */
     private record Anchors(Path directory, List<String> renewal) {}
@@ -61,7 +62,7 @@ final class CertificateTrustCommand implements Callable<Integer> {
     private Path otherDirectory;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    public Integer call() throws IOException {
         Anchors anchors = otherDirectory == null ? ofThisSystem() : new Anchors(otherDirectory, List.of());
         PrintWriter out = spec.commandLine().getOut();
         try {
@@ -136,27 +137,25 @@ final class CertificateTrustCommand implements Callable<Integer> {
         }
     }
 
-    private static void renew(Anchors anchors) throws IOException, InterruptedException {
+    private static void renew(Anchors anchors) {
         if (anchors.renewal().isEmpty()) {
             return;
         }
         String name = anchors.renewal().getFirst();
-        Process process;
         try {
-            process = new ProcessBuilder(anchors.renewal())
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-        } catch (IOException e) {
-            throw new OperatorError("cannot run %s: install the package ca-certificates".formatted(name), e);
-        }
-        if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-            process.destroyForcibly();
-            throw new OperatorError("%s timed out after %d s; run it again".formatted(name, LIMIT_SECONDS));
-        }
-        if (process.exitValue() != 0) {
-            throw new OperatorError("%s failed with exit code %d; run it manually to see the error"
-                    .formatted(name, process.exitValue()));
+            int exitCode = new io.kvorum.process.Command(anchors.renewal(), "", LIMIT)
+                    .run()
+                    .exitCode();
+            if (exitCode != 0) {
+                throw new OperatorError(
+                        "%s failed with exit code %d; run it manually to see the error".formatted(name, exitCode));
+            }
+        } catch (CommandFailed e) {
+            throw new OperatorError(
+                    e.isTimeout()
+                            ? "%s timed out after %d s; run it again".formatted(name, LIMIT.toSeconds())
+                            : "cannot run %s: install the package ca-certificates".formatted(name),
+                    e);
         }
     }
 }

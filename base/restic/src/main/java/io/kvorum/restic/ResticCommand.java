@@ -1,20 +1,23 @@
 package io.kvorum.restic;
 
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** One run of restic, with limited memory and priority. An interrupt kills the process. Not thread-safe. */
 public final class ResticCommand {
-    public static final String SYSTEM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
-
     /** Makes restic the first victim of the OOM killer instead of inheriting the server's protection. The data limit is 1 GiB. */
     private static final String LIMITS = "echo 1000 >/proc/self/oom_score_adj; ulimit -d 1048576; exec nice -n \"$@\"";
 
@@ -36,7 +39,7 @@ public final class ResticCommand {
             """;
 
     private static final Duration DEADLINE = Duration.ofDays(2);
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
+    private static final int MAX_ERROR_LINES = 100;
 
     private final Restic restic;
     private final List<String> arguments;
@@ -70,7 +73,7 @@ public final class ResticCommand {
         return this;
     }
 
-    /** Passes each line of JSON in restic's output to the listener, on another thread. */
+    /** Passes each line of JSON in restic's output to the listener, which must not block. */
     public ResticCommand onMessage(Consumer<JsonNode> listener) {
         messages = listener;
         return this;
@@ -119,46 +122,48 @@ public final class ResticCommand {
 
     private void runOnce() throws IOException, InterruptedException {
         try (var gateway = new RestGateway(restic.files())) {
-            Process process = start(gateway);
-            try {
-                var output = new ResticOutput(process, messages);
-                try (OutputStream in = process.getOutputStream()) {
-                    in.write(input.getBytes(StandardCharsets.UTF_8));
-                }
-                await(process, gateway);
-                String errors = output.await();
-                if (process.exitValue() != 0) {
-                    gateway.requireAvailable();
-                    throw new ResticFailed(arguments.getFirst(), process.exitValue(), errors);
-                }
-            } finally {
-                var _ = process.destroyForcibly().waitFor(Duration.ofSeconds(10));
+            Command.Outcome outcome =
+                    command(gateway).stream(line -> parse(line).ifPresent(messages), () -> {
+                        gateway.requireAvailable();
+                        DiskReserve.MINIMUM.require(restic.scratch(), 0);
+                        check.run();
+                    });
+            if (!outcome.succeeded()) {
+                gateway.requireAvailable();
+                throw new ResticFailed(arguments.getFirst(), outcome.exitCode(), firstErrors(outcome.errors()));
             }
+        } catch (CommandFailed e) {
+            if (e.isTimeout()) {
+                throw new BackupFailed("restic did not finish within two days", e);
+            }
+            throw new IOException("restic " + e.reason(), e);
         }
     }
 
-    private void await(Process process, RestGateway gateway) throws InterruptedException {
-        long start = System.nanoTime();
-        while (!process.waitFor(CHECK_INTERVAL)) {
-            gateway.requireAvailable();
-            DiskReserve.MINIMUM.require(restic.scratch(), 0);
-            check.run();
-            if (System.nanoTime() - start > DEADLINE.toNanos()) {
-                throw new BackupFailed("restic did not finish within two days");
-            }
+    private static String firstErrors(String errors) {
+        return BackupFailed.oneLine(errors.lines()
+                .limit(MAX_ERROR_LINES)
+                .map(line -> parse(line)
+                        .map(json -> json.findPath("message").asString(line))
+                        .orElse(line))
+                .collect(Collectors.joining(" ")));
+    }
+
+    private static Optional<JsonNode> parse(String line) {
+        try {
+            return line.startsWith("{") ? Optional.of(JsonMapper.shared().readTree(line)) : Optional.empty();
+        } catch (JacksonException _) {
+            return Optional.empty();
         }
     }
 
-    private Process start(RestGateway gateway) throws IOException {
+    private Command command(RestGateway gateway) {
         List<String> command = new ArrayList<>(List.of("sh", "-c", LIMITS, "restic", Integer.toString(niceness)));
         command.addAll(launcher);
         command.addAll(arguments);
         command.addAll(List.of("--json", "--pack-size=8", "--option=rest.connections=2", "--stuck-request-timeout=1h"));
-        var builder = new ProcessBuilder(command).directory(restic.scratch().toFile());
-        Map<String, String> environment = builder.environment();
-        environment.clear(); // The node's environment may hold tokens and S3 credentials.
-        environment.putAll(gateway.environment());
-        environment.put("PATH", SYSTEM_PATH);
+        Map<String, String> environment = new HashMap<>(gateway.environment());
+        environment.put("PATH", Command.SYSTEM_PATH);
         environment.put("RESTIC_PASSWORD", restic.password());
         environment.put("RESTIC_CACHE_DIR", restic.scratch().resolve("cache").toString());
         environment.put("TMPDIR", restic.scratch().toString());
@@ -166,6 +171,8 @@ public final class ResticCommand {
         environment.put("RESTIC_PROGRESS_FPS", "1");
         environment.put("GOMAXPROCS", "2");
         environment.put("GOMEMLIMIT", "160MiB");
-        return builder.start();
+        return new Command(command, input, DEADLINE)
+                .inDirectory(restic.scratch())
+                .withOnlyEnvironment(environment);
     }
 }

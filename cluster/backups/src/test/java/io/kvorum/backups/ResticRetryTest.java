@@ -11,7 +11,9 @@ import io.kvorum.restic.ResticFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,5 +32,26 @@ class ResticRetryTest {
         assertThatThrownBy((retriesCrash ? backup.retryingCrash() : backup)::run)
                 .isInstanceOf(ResticFailed.class);
         assertThat(Files.readAllLines(directory.resolve("commands"))).containsExactly(commands.split(" "));
+    }
+
+    @Test
+    void messagesAndErrorsOfTheFailedRunAreReported(@TempDir Path directory) throws IOException {
+        Path program = Files.createDirectories(directory.resolve("bin")).resolve("restic");
+        Files.writeString(program, """
+                #!/bin/sh
+                printf 'text\\n{broken\\n{"seen": "%s %s %s"}\\n' "$(cat)" "$RESTIC_PASSWORD" "${HOME:-unset}"
+                printf '{"error": {"message": "bad pack"}}\\nFatal: stopped\\n' >&2
+                exit 1
+                """);
+        assertThat(program.toFile().setExecutable(true)).isTrue();
+        var files = new DirectoryFiles(directory, List.of(), new BandwidthLimit(0));
+        List<String> seen = new ArrayList<>();
+        ResticCommand check = new Restic(directory, directory, files, "password")
+                .command("check")
+                .withInput("key")
+                .onMessage(message -> seen.add(message.path("seen").asString()));
+
+        assertThatThrownBy(check::run).hasMessage("restic check failed with exit code 1: bad pack Fatal: stopped");
+        assertThat(seen).containsExactly("key password unset");
     }
 }

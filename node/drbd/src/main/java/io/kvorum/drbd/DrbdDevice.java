@@ -2,7 +2,7 @@ package io.kvorum.drbd;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.process.CommandFailed;
 import io.kvorum.replication.DeviceState;
 import io.kvorum.replication.VolumePaths;
 import io.kvorum.replication.VolumeSpec;

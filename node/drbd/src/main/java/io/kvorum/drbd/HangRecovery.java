@@ -1,8 +1,8 @@
 package io.kvorum.drbd;
 
 import io.kvorum.model.linux.Libc;
-import io.kvorum.network.Command;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,12 +1,12 @@
 package io.kvorum.drbd;
 
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 
-/** Runs the storage programs. A failure is a {@link io.kvorum.network.CommandFailed}. Thread-safe. */
+/** Runs the storage programs. A failure is a {@link io.kvorum.process.CommandFailed}. Thread-safe. */
 record HostPrograms(Path bundled) {
     private static final Duration QUICK = Duration.ofSeconds(30);
     /** For a program that may read or write the whole volume. */

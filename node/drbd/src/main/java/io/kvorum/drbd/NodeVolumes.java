@@ -7,7 +7,7 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.task.BackgroundTask;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.process.CommandFailed;
 import io.kvorum.replication.Copy;
 import io.kvorum.replication.NodeStorage;
 import io.kvorum.replication.ReplicatedVolume;

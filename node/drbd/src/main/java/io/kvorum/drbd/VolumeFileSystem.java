@@ -2,7 +2,7 @@ package io.kvorum.drbd;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.kubelet.linux.BlockDevices;
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import io.kvorum.replication.VolumePaths;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.kvorum.drbd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import io.kvorum.replication.VolumePaths;
 import java.io.IOException;
 import java.io.InputStream;

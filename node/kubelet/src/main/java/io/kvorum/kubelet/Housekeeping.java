@@ -19,7 +19,7 @@ import io.kvorum.kubelet.meter.Counters;
 import io.kvorum.kubelet.plugin.PluginFailed;
 import io.kvorum.kubelet.server.LogRotation;
 import io.kvorum.model.task.BackgroundTask;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.process.CommandFailed;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,6 +1,8 @@
 package io.kvorum.network;
 
 import io.kvorum.model.IpFamily;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

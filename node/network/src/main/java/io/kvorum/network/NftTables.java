@@ -1,6 +1,8 @@
 package io.kvorum.network;
 
 import io.kvorum.model.IpFamily;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;

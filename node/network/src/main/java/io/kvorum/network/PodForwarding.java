@@ -6,6 +6,7 @@ import io.kvorum.network.kernel.KernelCallFailed;
 import io.kvorum.network.kernel.LegacyFilterTable;
 import io.kvorum.network.kernel.NetworkDevice;
 import io.kvorum.network.kernel.RuleCounter;
+import io.kvorum.process.CommandFailed;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
+import io.kvorum.process.Command;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.kvorum.network;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

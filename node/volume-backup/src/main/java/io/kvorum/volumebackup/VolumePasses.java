@@ -1,5 +1,6 @@
 package io.kvorum.volumebackup;
 
+import io.kvorum.process.Command;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.Restic;
 import io.kvorum.restic.ResticCommand;
@@ -12,12 +13,14 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** The restic runs over one volume, each of which reads only the files that changed since the previous one. Not thread-safe. */
 final class VolumePasses {
     private static final Duration SHORT_PASS = Duration.ofSeconds(30);
+    private static final Duration COMMAND_LIMIT = Duration.ofHours(1);
     private static final int MAX_LIVE_PASSES = 3;
 
     private final JobContext context;
@@ -47,7 +50,7 @@ final class VolumePasses {
             Files.setLastModifiedTime(
                     marker,
                     FileTime.from(Files.getLastModifiedTime(marker).toInstant().minusSeconds(1)));
-            HostCommand.sync(directory);
+            sync(directory);
             long start = System.nanoTime();
             // restic 0.18.0 crashes if a pod deletes a directory just before restic lists it.
             liveSnapshot = run(command(restic).retryingCrash(), true);
@@ -56,8 +59,10 @@ final class VolumePasses {
                 break;
             }
         }
-        String kibibytes =
-                HostCommand.output("du", "-sxk", directory.toString()).split("\\s", 2)[0];
+        // The exit codes of du and find are ignored, because files may vanish while they walk the volume.
+        var usage = new StringBuilder();
+        hostCommand("du", "-sxk", directory.toString()).stream(usage::append);
+        String kibibytes = usage.toString().split("\\s", 2)[0];
         bytes = kibibytes.isEmpty() ? 0 : Long.parseLong(kibibytes) << 10;
     }
 
@@ -70,8 +75,8 @@ final class VolumePasses {
      * Changes the ctime of the files that were written since the sync, so that restic reads them again. It compares only timestamps and
      * sizes, but of the writes to a memory-mapped page, only the first after a sync changes a timestamp.
      */
-    void markRecentFiles() throws IOException, InterruptedException {
-        HostCommand.output(
+    void markRecentFiles() throws InterruptedException {
+        hostCommand(
                 "find",
                 directory.toString(),
                 "-xdev",
@@ -83,7 +88,20 @@ final class VolumePasses {
                 "touch",
                 "-ach",
                 "{}",
-                "+");
+                "+")
+                .stream(_ -> {});
+    }
+
+    /** Writes all pending data of the directory's file system to its disk. */
+    static void sync(Path directory) throws InterruptedException {
+        if (!hostCommand("sync", "-f", directory.toString()).stream(_ -> {}).succeeded()) {
+            throw new BackupFailed("failed to sync the file system of %s; check its disk".formatted(directory));
+        }
+    }
+
+    /** Sets the PATH, because {@code find -execdir} rejects relative entries. */
+    private static Command hostCommand(String... words) {
+        return Command.of(COMMAND_LIMIT, words).withEnvironment(Map.of("PATH", Command.SYSTEM_PATH));
     }
 
     NodeJob.Item item() {

@@ -115,7 +115,7 @@ final class VolumeRestore {
                     .checking(() -> reserve.require(root, 0))
                     .run();
         }
-        HostCommand.sync(root);
+        VolumePasses.sync(root);
         staged.markComplete();
     }
 

@@ -44,13 +44,14 @@ class DirectionsTest {
         Map<String, Set<String>> modules = new TreeMap<>();
         modules.put("model", Set.of());
         modules.put("files", Set.of());
+        modules.put("process", Set.of("model"));
         modules.put("apimachinery", Set.of("model"));
         modules.put("pki", Set.of("model", "files"));
         modules.put("http", Set.of("model"));
         modules.put("tunnel", Set.of("model", "http"));
-        modules.put("restic", Set.of("model", "files", "http"));
+        modules.put("restic", Set.of("model", "process", "files", "http"));
         modules.put("replication", Set.of());
-        modules.put("drbd", Set.of("model", "files", "replication", "client", "network", "kubelet"));
+        modules.put("drbd", Set.of("model", "process", "files", "replication", "client", "network", "kubelet"));
         modules.put("replicatedstorage", Set.of("model", "replication", "client"));
         modules.put("volumes", Set.of("model", "pki", "http", "replication", "supervisor", "membership", "status"));
         modules.put("spdy", Set.of("model"));
@@ -74,10 +75,11 @@ class DirectionsTest {
         modules.put("controllers", Set.of("model", "replication", "client"));
         modules.put("scheduler", Set.of("model", "replication", "client"));
         modules.put("cri", Set.of("model"));
-        modules.put("network", Set.of("model", "files", "client"));
-        modules.put("kubelet", Set.of("model", "replication", "files", "client", "http", "cri", "network"));
+        modules.put("network", Set.of("model", "process", "files", "client"));
+        modules.put("kubelet", Set.of("model", "process", "replication", "files", "client", "http", "cri", "network"));
         modules.put(
-                "volumebackup", Set.of("model", "files", "http", "restic", "replication", "client", "cri", "kubelet"));
+                "volumebackup",
+                Set.of("model", "process", "files", "http", "restic", "replication", "client", "cri", "kubelet"));
         modules.put("serverconnection", Set.of("model", "files", "http", "tunnel"));
         modules.put("localpath", Set.of("model", "client"));
         modules.put("servicelb", Set.of("model", "client"));
@@ -85,7 +87,7 @@ class DirectionsTest {
         modules.put("ingress", Set.of("model", "client"));
         modules.put("metrics", Set.of("model", "http", "client"));
         modules.put("etcdctl", Set.of("model", "files", "pki", "snapshot"));
-        modules.put("crictl", Set.of("model", "files", "http", "spdy", "cri", "etcdctl"));
+        modules.put("crictl", Set.of("model", "process", "files", "http", "spdy", "cri", "etcdctl"));
         modules.put(
                 "membership",
                 Set.of(
@@ -164,6 +166,7 @@ class DirectionsTest {
                 "status",
                 Set.of(
                         "model",
+                        "process",
                         "files",
                         "pki",
                         "http",
@@ -223,6 +226,7 @@ class DirectionsTest {
                 "cli",
                 Set.of(
                         "model",
+                        "process",
                         "files",
                         "pki",
                         "secretsencryption",

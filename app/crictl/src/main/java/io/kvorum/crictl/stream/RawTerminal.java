@@ -1,14 +1,13 @@
 package io.kvorum.crictl.stream;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.kvorum.crictl.session.Failure;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Puts the terminal on standard input into raw mode, and restores it on close. Opened by one thread, and closed by that thread or by a
@@ -16,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class RawTerminal implements AutoCloseable {
     private static final Duration LOOK = Duration.ofSeconds(1);
-    private static final long ANSWER_SECONDS = 5;
+    private static final Duration STTY_LIMIT = Duration.ofSeconds(5);
 
     /** Receives each new terminal size. */
     interface SizeListener {
@@ -70,14 +69,10 @@ public final class RawTerminal implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of("stty"));
         command.addAll(List.of(arguments));
         try {
-            Process process = new ProcessBuilder(command)
-                    .redirectInput(ProcessBuilder.Redirect.INHERIT)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            String answer = new String(process.getInputStream().readAllBytes(), US_ASCII).strip();
-            boolean ended = process.waitFor(ANSWER_SECONDS, TimeUnit.SECONDS);
-            return ended && process.exitValue() == 0 ? Optional.of(answer) : Optional.empty();
-        } catch (IOException noSuchProgram) {
+            var output = new StringBuilder();
+            Command.Outcome outcome = new Command(command, "", STTY_LIMIT).withInheritedInput().stream(output::append);
+            return outcome.succeeded() ? Optional.of(output.toString().strip()) : Optional.empty();
+        } catch (CommandFailed _) {
             return Optional.empty();
         }
     }

@@ -36,7 +36,7 @@ public final class CgroupManager {
      * Applies the values to the cgroup. Writes the cgroup files with either driver, because systemd applies values asynchronously and
      * has no settings for huge pages.
      *
-     * @throws io.kvorum.network.CommandFailed if systemd rejects the slice
+     * @throws io.kvorum.process.CommandFailed if systemd rejects the slice
      */
     void apply(String name, CgroupValues values) {
         String path = driver.path(name);

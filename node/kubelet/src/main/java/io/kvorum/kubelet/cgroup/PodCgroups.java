@@ -11,7 +11,7 @@ import io.kvorum.kubelet.desired.QosClass;
 import io.kvorum.kubelet.desired.ResourceAmounts;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.linux.CgroupValues;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.process.CommandFailed;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;

@@ -4,7 +4,7 @@ import io.kvorum.kubelet.config.ReservedResources;
 import io.kvorum.kubelet.desired.QosClass;
 import io.kvorum.kubelet.linux.CgroupValues;
 import io.kvorum.model.task.BackgroundTask;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.process.CommandFailed;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;

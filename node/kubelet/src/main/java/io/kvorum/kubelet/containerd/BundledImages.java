@@ -1,7 +1,7 @@
 package io.kvorum.kubelet.containerd;
 
 import io.kvorum.files.Directories;
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -7,7 +7,7 @@ import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.model.task.BackgroundTask;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.process.CommandFailed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.containerd;
 
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ record ImageArchive(Path file) {
     /**
      * The full names of its images, from its index. The output of ctr cannot be used: version 2 shortens the names.
      *
-     * @throws io.kvorum.network.CommandFailed if tar cannot be run
+     * @throws io.kvorum.process.CommandFailed if tar cannot be run
      */
     SortedSet<String> imageNames() {
         String indexes = indexes();

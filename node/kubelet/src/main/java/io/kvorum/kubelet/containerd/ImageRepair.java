@@ -4,7 +4,7 @@ import io.kvorum.cri.CriClient;
 import io.kvorum.cri.ImageRecords;
 import io.kvorum.cri.runtime.Image;
 import io.kvorum.kubelet.image.RuntimeImageVolumes;
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.kvorum.kubelet.containerd;
 
-import io.kvorum.network.Command;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

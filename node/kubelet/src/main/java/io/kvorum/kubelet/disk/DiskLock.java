@@ -3,7 +3,7 @@ package io.kvorum.kubelet.disk;
 import io.kvorum.kubelet.csi.VolumeLock;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.linux.MountFailed;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.process.CommandFailed;
 import java.io.IOException;
 import java.time.Duration;
 

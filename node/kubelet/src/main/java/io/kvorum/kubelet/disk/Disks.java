@@ -2,8 +2,8 @@ package io.kvorum.kubelet.disk;
 
 import io.kvorum.kubelet.linux.BlockDevices;
 import io.kvorum.kubelet.linux.Mounts;
-import io.kvorum.network.Command;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

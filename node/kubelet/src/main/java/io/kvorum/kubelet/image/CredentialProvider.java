@@ -2,13 +2,14 @@ package io.kvorum.kubelet.image;
 
 import io.kvorum.cri.runtime.AuthConfig;
 import io.kvorum.model.GoDuration;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,7 @@ final class CredentialProvider {
     /** A full cache is emptied. */
     private static final int MAX_CACHED = 256;
 
-    private static final int MAX_ERROR_BYTES = 1024;
+    private static final int MAX_ERROR_CHARS = 1024;
     private static final String GLOBAL = "";
 
     private record Cached(JsonNode auth, long startNanos, Duration lifetime) {
@@ -132,44 +133,26 @@ final class CredentialProvider {
         return response.path("auth");
     }
 
-    /** Reads the output after the plugin has exited, so the pipe's capacity limits its size. */
     private JsonNode run(JsonNode request) throws IOException {
-        var builder = new ProcessBuilder(program.toString());
-        settings.path("args").forEach(argument -> builder.command().add(argument.asString("")));
-        settings.path("env")
-                .forEach(variable -> builder.environment()
-                        .put(
-                                variable.path("name").asString(""),
-                                variable.path("value").asString("")));
-        Process process = builder.start();
-        try (InputStream output = process.getInputStream();
-                InputStream errors = process.getErrorStream()) {
-            send(request, process);
-            if (!process.waitFor(DEADLINE)) {
-                throw new IOException("the plugin did not exit within %d s".formatted(DEADLINE.toSeconds()));
-            }
-            if (process.exitValue() != 0) {
-                byte[] message = errors.readNBytes(Math.min(errors.available(), MAX_ERROR_BYTES));
-                throw new IOException("exit status %d: %s"
-                        .formatted(process.exitValue(), new String(message, StandardCharsets.UTF_8).strip()));
-            }
-            return JSON.readTree(output.readNBytes(output.available()));
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", interrupted);
-        } finally {
-            if (process.isAlive()) {
-                process.descendants().forEach(ProcessHandle::destroyForcibly);
-                process.destroyForcibly();
-            }
+        List<String> words = new ArrayList<>(List.of(program.toString()));
+        settings.path("args").forEach(argument -> words.add(argument.asString("")));
+        Map<String, String> environment = new HashMap<>();
+        for (JsonNode variable : settings.path("env")) {
+            environment.put(
+                    variable.path("name").asString(""), variable.path("value").asString(""));
         }
-    }
-
-    private void send(JsonNode request, Process process) {
-        try (OutputStream input = process.getOutputStream()) {
-            input.write((request + "\n").getBytes(StandardCharsets.UTF_8));
-        } catch (IOException closed) {
-            LOG.atDebug().addKeyValue("file", program).log("an image credential provider did not read its request");
+        try {
+            Command.Outcome outcome = new Command(words, request + "\n", DEADLINE)
+                    .withEnvironment(environment)
+                    .run();
+            if (!outcome.succeeded()) {
+                String errors =
+                        outcome.errors().substring(0, Math.min(outcome.errors().length(), MAX_ERROR_CHARS));
+                throw new IOException("exit status %d: %s".formatted(outcome.exitCode(), errors.strip()));
+            }
+            return JSON.readTree(outcome.output());
+        } catch (CommandFailed failure) {
+            throw new IOException("the plugin " + failure.reason()); // The arguments may hold secrets.
         }
     }
 }

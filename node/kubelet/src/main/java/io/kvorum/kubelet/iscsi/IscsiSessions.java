@@ -1,8 +1,8 @@
 package io.kvorum.kubelet.iscsi;
 
 import io.kvorum.model.Sha256;
-import io.kvorum.network.Command;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

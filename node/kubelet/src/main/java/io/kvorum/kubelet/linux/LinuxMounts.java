@@ -1,8 +1,8 @@
 package io.kvorum.kubelet.linux;
 
 import io.kvorum.model.linux.Libc;
-import io.kvorum.network.Command;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.kvorum.kubelet.linux;
 
 import io.kvorum.files.AtomicFile;
-import io.kvorum.network.Command;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

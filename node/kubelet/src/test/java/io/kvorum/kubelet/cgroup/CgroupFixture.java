@@ -7,7 +7,7 @@ import io.kvorum.kubelet.linux.Cgroups;
 import io.kvorum.kubelet.linux.SystemdSlices;
 import io.kvorum.kubelet.meter.KubeletMeters;
 import io.kvorum.kubelet.meter.RuntimeCallMeters;
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cri.ImageRecords;
 import io.kvorum.kubelet.config.NodePaths;
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

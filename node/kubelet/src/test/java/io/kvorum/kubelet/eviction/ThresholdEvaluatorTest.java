@@ -9,7 +9,7 @@ import io.kvorum.kubelet.config.EvictionSignal.Condition;
 import io.kvorum.kubelet.config.Threshold;
 import io.kvorum.kubelet.config.ThresholdValue;
 import io.kvorum.kubelet.eviction.Pressure.Level;
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -7,7 +7,7 @@ import io.fabric8.kubernetes.api.model.FCVolumeSourceBuilder;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.disk.Disks;
 import io.kvorum.kubelet.linux.LinuxMounts;
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;

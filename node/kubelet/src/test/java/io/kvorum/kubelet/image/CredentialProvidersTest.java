@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +63,16 @@ class CredentialProvidersTest {
                 .content()
                 .hasLineCount(calls)
                 .contains("\"a.shop.test/till\"");
+    }
+
+    @Test
+    @Timeout(20)
+    void aPluginMayWriteMoreThanAPipeHolds() throws IOException {
+        CredentialProviders providers = providers(CONFIGURATION, "\"cacheKeyType\": \"Global\"" + " ".repeat(1 << 20));
+
+        assertThat(providers.of("a.shop.test/till"))
+                .extracting(AuthConfig::getPassword)
+                .containsExactly("sesame");
     }
 
     @Test

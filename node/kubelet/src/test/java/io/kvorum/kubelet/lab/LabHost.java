@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.lab;
 
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

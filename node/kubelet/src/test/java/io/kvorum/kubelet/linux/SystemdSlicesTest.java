@@ -2,7 +2,7 @@ package io.kvorum.kubelet.linux;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

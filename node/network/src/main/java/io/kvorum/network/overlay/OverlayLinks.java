@@ -2,10 +2,10 @@ package io.kvorum.network.overlay;
 
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
-import io.kvorum.network.Command;
 import io.kvorum.network.IpBatch;
 import io.kvorum.network.NetworkUpdateFailed;
 import io.kvorum.network.kernel.NetworkDevice;
+import io.kvorum.process.Command;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

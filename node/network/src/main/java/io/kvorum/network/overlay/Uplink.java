@@ -1,7 +1,7 @@
 package io.kvorum.network.overlay;
 
-import io.kvorum.network.Command;
 import io.kvorum.network.kernel.NetworkDevice;
+import io.kvorum.process.Command;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,9 +1,9 @@
 package io.kvorum.network.overlay;
 
 import io.kvorum.model.IpFamily;
-import io.kvorum.network.Command;
-import io.kvorum.network.CommandFailed;
 import io.kvorum.network.IpBatch;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.time.Duration;
 import java.util.List;
 

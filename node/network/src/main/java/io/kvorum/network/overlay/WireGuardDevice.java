@@ -2,9 +2,9 @@ package io.kvorum.network.overlay;
 
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.UrlHost;
-import io.kvorum.network.Command;
 import io.kvorum.network.NetworkUpdateFailed;
 import io.kvorum.network.kernel.NetworkDevice;
+import io.kvorum.process.Command;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;

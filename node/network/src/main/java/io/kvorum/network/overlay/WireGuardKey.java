@@ -2,7 +2,7 @@ package io.kvorum.network.overlay;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.kvorum.network.proxy;
 
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.UrlHost;
-import io.kvorum.network.Command;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

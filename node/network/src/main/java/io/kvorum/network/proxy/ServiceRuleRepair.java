@@ -1,7 +1,7 @@
 package io.kvorum.network.proxy;
 
-import io.kvorum.network.Command;
-import io.kvorum.network.CommandFailed;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -3,8 +3,8 @@ package io.kvorum.network.kernel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.model.IpFamily;
-import io.kvorum.network.Command;
 import io.kvorum.network.NodeWithPod;
+import io.kvorum.process.Command;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

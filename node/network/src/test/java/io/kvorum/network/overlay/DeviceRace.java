@@ -1,7 +1,7 @@
 package io.kvorum.network.overlay;
 
 import io.kvorum.model.IpNetwork;
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.kvorum.network.overlay;
 
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -3,9 +3,9 @@ package io.kvorum.network.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.kvorum.network.Command;
-import io.kvorum.network.CommandFailed;
 import io.kvorum.network.proxy.ServicePortRules.Outside;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.kvorum.network.virtualip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.network.Command;
+import io.kvorum.process.Command;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package io.kvorum.status.doctor.bundle;
 
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /** Reads the last whole lines of a log, up to 1 MiB. A log that cannot be read yields the reason instead. Stateless. */
 public final class LogTail {
@@ -30,27 +30,27 @@ public final class LogTail {
     }
 
     public static String ofJournal(String unit) {
+        var newestFirst = new StringBuilder();
+        String problem;
         try {
-            Process process = new ProcessBuilder(
-                            "journalctl", "--no-pager", "--reverse", "--output=short-iso", "--unit=" + unit)
-                    .redirectErrorStream(true)
-                    .start();
-            var _ = process.onExit()
-                    .orTimeout(JOURNAL_LIMIT.toSeconds(), TimeUnit.SECONDS)
-                    .whenComplete((_, _) -> process.toHandle().destroyForcibly());
-            try (InputStream in = process.getInputStream()) {
-                String text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
-                return String.join(
-                                "\n",
-                                text.substring(0, text.lastIndexOf('\n') + 1)
-                                        .lines()
-                                        .toList()
-                                        .reversed()) + "\n";
-            } finally {
-                process.destroyForcibly();
-            }
-        } catch (IOException e) {
-            return "cannot read the journal of %s: %s\n".formatted(unit, e.getMessage());
+            problem = Command.of(
+                            JOURNAL_LIMIT,
+                            "journalctl",
+                            "--no-pager",
+                            "--reverse",
+                            "--lines=20000",
+                            "--output=short-iso",
+                            "--unit=" + unit)
+                    .stream(line -> newestFirst.append(newestFirst.length() < MAX_BYTES ? line + "\n" : ""))
+                    .errors();
+        } catch (CommandFailed e) {
+            problem = "cannot read the journal of %s: journalctl %s\n".formatted(unit, e.reason());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            problem = "cannot read the journal of %s: interrupted\n".formatted(unit);
         }
+        newestFirst.setLength(newestFirst.lastIndexOf("\n", MAX_BYTES - 1) + 1);
+        return problem
+                + String.join("\n", newestFirst.toString().lines().toList().reversed()) + "\n";
     }
 }
