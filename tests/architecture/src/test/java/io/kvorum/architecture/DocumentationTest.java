@@ -13,17 +13,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the links in all Markdown files, and the messages that the troubleshooting page quotes. */
+/** Checks the links in Markdown files and messages, the manual's navigation, and the messages that the troubleshooting page quotes. */
 class DocumentationTest {
     private static final Set<String> GENERATED_DIRECTORIES = Set.of("target", "node_modules", "__pycache__");
 
     private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern INLINE_CODE = Pattern.compile("`([^`\n]+)`");
     private static final Pattern RELATIVE_LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)\\)");
+    private static final Pattern PRINTED_LINK = Pattern.compile("\\bdocs/[\\w/.-]+\\.md(?:#[\\w-]+)?");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)");
     /** The rows of a table whose first column is titled "message". */
     private static final Pattern MESSAGE_TABLE = Pattern.compile("(?m)^\\| message.*\n.*\n((?:\\|.*\n)++)");
@@ -43,6 +45,59 @@ class DocumentationTest {
                 "[a](../README.md#quick-start) [b](../README.md#none) [c](none.md) [d](https://example.com) `[e](code)`");
 
         assertThat(brokenLinks(page)).containsExactly("docs/page.md: ../README.md#none", "docs/page.md: none.md");
+    }
+
+    @Test
+    void linksInMessagesScriptsAndAlertsResolve() {
+        Stream<TextFile> scripts = Stream.of(
+                        "dist/images",
+                        "dist/install",
+                        "dist/launcher",
+                        "dist/monitoring",
+                        "tests/lab/prepare",
+                        "quickstart")
+                .flatMap(path -> Repository.files(path, "").stream());
+        List<String> links = Stream.concat(Repository.productSources().stream(), scripts)
+                .flatMap(DocumentationTest::printedLinks)
+                .toList();
+
+        assertThat(links)
+                .contains("docs/operating/recovery.md#rejoining-a-server", "docs/operating/limits.md#heap-limit");
+        assertThat(links).filteredOn(link -> !resolvesFromRoot(link)).isEmpty();
+    }
+
+    @Test
+    void linksThatReleasedNodesPrintResolve() {
+        List<String> links = printedLinks(Repository.read(
+                        Repository.ROOT.resolve("tests/architecture/src/test/resources/released-links.txt")))
+                .toList();
+
+        assertThat(links).hasSizeGreaterThan(20);
+        assertThat(links).filteredOn(link -> !resolvesFromRoot(link)).isEmpty();
+    }
+
+    @Test
+    void everyPageOfTheManualIsInItsIndexAndInTheSiteNavigation() {
+        String navigation =
+                Repository.read(Repository.ROOT.resolve("mkdocs.yml")).text();
+
+        for (String directory : List.of("docs/operating/", "docs/reference/")) {
+            String index = Repository.read(Repository.ROOT.resolve(directory + "README.md"))
+                    .text();
+            List<String> pages = Repository.files(directory, ".md").stream()
+                    .map(TextFile::path)
+                    .toList();
+
+            assertThat(pages)
+                    .isNotEmpty()
+                    .filteredOn(page -> !navigation.contains("- " + page + "\n"))
+                    .as("pages that mkdocs.yml lacks")
+                    .isEmpty();
+            assertThat(pages)
+                    .filteredOn(page -> !index.contains("](" + page.substring(directory.length())))
+                    .as("pages that the index does not link")
+                    .containsExactly(directory + "README.md");
+        }
     }
 
     @Test
@@ -80,6 +135,14 @@ class DocumentationTest {
                 .map(source -> String.join("\n", source.literals()));
         return Stream.concat(scripts.stream().map(TextFile::text), literals)
                 .anyMatch(text -> parts.stream().allMatch(text::contains));
+    }
+
+    private static Stream<String> printedLinks(TextFile file) {
+        return PRINTED_LINK.matcher(file.text()).results().map(MatchResult::group);
+    }
+
+    private static boolean resolvesFromRoot(String link) {
+        return resolves(Repository.ROOT.resolve("README.md"), link);
     }
 
     private static Stream<String> brokenLinks(TextFile page) {
