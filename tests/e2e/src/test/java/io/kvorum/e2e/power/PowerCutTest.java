@@ -1,5 +1,6 @@
 package io.kvorum.e2e.power;
 
+import static java.util.stream.Collectors.toCollection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.e2e.fixture.Lab;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -43,12 +45,14 @@ class PowerCutTest {
         Pattern selected = Pattern.compile(System.getProperty("power.operations", ""));
         List<Scenario> scenarios = scenarios().stream()
                 .filter(each -> selected.matcher(each.name()).find())
-                .toList();
+                .collect(toCollection(ArrayList::new));
         int count = Integer.getInteger("power.cuts", 200);
         assertThat(scenarios).as("operations that match " + selected).isNotEmpty();
         assertThat(count).as("power.cuts").isPositive();
         Files.writeString(RESULTS, "# seed " + seed + "\n");
 
+        // With fewer cuts than operations, the seed selects the operations.
+        Collections.shuffle(scenarios, new Random(seed));
         for (int i = 0; i < scenarios.size(); i++) {
             run(scenarios.get(i), (count + i) / scenarios.size());
         }

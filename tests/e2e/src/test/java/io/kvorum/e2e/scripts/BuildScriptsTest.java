@@ -101,8 +101,7 @@ final class BuildScriptsTest extends ScriptFixture {
 
     @Test
     void quickstartInstallsNothingOnAHostThatCannotRunIt() throws IOException {
-        copy("quickstart");
-        copyDev();
+        copyQuickstart();
         program("tests/lab/prepare", "need_java() { : >installed; }; need_packages() { : >installed; }");
         program("tests/lab/lab", "echo 'lab: cannot run here: the fix' >&2; exit 77");
 
@@ -130,9 +129,14 @@ final class BuildScriptsTest extends ScriptFixture {
         assertThat(root.resolve("failed")).exists();
     }
 
-    private void fakeCluster(String kubectl) throws IOException {
+    private void copyQuickstart() throws IOException {
         copy("quickstart");
+        copy("tests/lab/handshake");
         copyDev();
+    }
+
+    private void fakeCluster(String kubectl) throws IOException {
+        copyQuickstart();
         program("tests/lab/prepare", PREPARED);
         program("tests/lab/lab", "case $1 in path) echo h1 ;; exec) echo '<h1>Welcome</h1><p></p>' ;; esac");
         write("h1/etc/rancher/k3s/k3s.yaml", "kind: Config");
@@ -154,8 +158,7 @@ final class BuildScriptsTest extends ScriptFixture {
 
     @Test
     void quickstartDownStopsAQuickstartThatIsStillBuilding() throws IOException {
-        copy("quickstart");
-        copyDev();
+        copyQuickstart();
         program("tests/lab/prepare", PREPARED);
         program("tests/lab/lab", "[ \"$1\" != up ] || { : >hosts; exit 1; }");
         program("programs/id", "echo 0");

@@ -22,6 +22,7 @@ final class CheckScriptTest extends ScriptFixture {
     @BeforeEach
     void createTree() throws IOException {
         copyDev();
+        copyLongSuites();
         copy("check");
         copy("tests/check/maven");
         program("tests/lab/prepare", PREPARED);
@@ -29,7 +30,7 @@ final class CheckScriptTest extends ScriptFixture {
         program("tests/lab/rootfs", "");
         maven("report base/low io.kvorum.low.LowTest");
         write("tests/check/allowed-skips", "# a comment\n\nneeds Go\n");
-        write("tests/check/suites", "# name\nfirst ; first ; base/low/ | docs/\nsecond ; second ; app/\n");
+        write("tests/check/suites", "suite first\ncovers :mid\nsample 1 first\nsuite second\ncovers :other\nsample 1 second\n");
         write(".gitignore", "runs\ntarget\n.cache\n");
         write(
                 "pom.xml",
@@ -56,11 +57,6 @@ final class CheckScriptTest extends ScriptFixture {
 
     private List<String> runs() throws IOException {
         return Files.readAllLines(root.resolve("runs"));
-    }
-
-    private void commit() {
-        run("git init -q && git add -A && git -c user.name=a -c user.email=a@example.com commit -qm a")
-                .expectSuccess();
     }
 
     @Test
@@ -136,7 +132,7 @@ final class CheckScriptTest extends ScriptFixture {
         commit();
         write("base/low/src/main/java/New.java", "");
 
-        assertThat(run("./check --changed").expectSuccess()).contains("this change needs: ./dev all first\n");
+        assertThat(run("./check --changed").expectSuccess()).contains("this change needs, first: ./dev all --changed\n");
         assertThat(runs())
                 .singleElement()
                 .asString()

@@ -22,13 +22,24 @@ abstract class ScriptFixture {
     void copy(String name) throws IOException {
         Path copy = root.resolve(name);
         Files.createDirectories(copy.getParent());
-        Files.copy(Lab.repository().resolve(name), copy, StandardCopyOption.COPY_ATTRIBUTES);
+        Files.copy(Lab.repository().resolve(name), copy, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
     }
 
     void copyDev() throws IOException {
         for (String name : List.of("dev", "tests/check/modules", "tests/check/report")) {
             copy(name);
         }
+    }
+
+    void copyLongSuites() throws IOException {
+        for (String name : List.of("tests/check/all", "tests/check/coverage", "tests/check/modules")) {
+            copy(name);
+        }
+    }
+
+    void commit() {
+        run("git init -q && git add -A && git -c user.name=a -c user.email=a@example.com commit -qm a")
+                .expectSuccess();
     }
 
     void write(String name, String text) throws IOException {
