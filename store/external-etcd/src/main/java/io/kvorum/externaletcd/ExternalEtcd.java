@@ -2,9 +2,11 @@ package io.kvorum.externaletcd;
 
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.CompactionResponse;
+import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.ChannelCredentials;
@@ -18,6 +20,7 @@ import io.kvorum.mvcc.OperationResult;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
 import io.kvorum.store.Revisioned;
+import io.kvorum.store.StopKey;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.StoreStatus;
@@ -147,7 +150,7 @@ public final class ExternalEtcd implements Store {
         StopKey stop = stopKey;
         TxnResponse answer = calls.ask(new Request<>(
                 KVGrpc.getTxnMethod(),
-                stop == null ? fenced : stop.guard(fenced),
+                stop == null ? fenced : unlessPresent(stop.key(), fenced),
                 Request.Kind.WRITE,
                 Revision.ZERO,
                 calls.limit()));
@@ -162,6 +165,18 @@ public final class ExternalEtcd implements Store {
         }
         return new Revisioned<>(
                 revision, EtcdResponses.txn(fence == null ? answer : Election.unguarded(answer, fence)));
+    }
+
+    /** Wraps a transaction in one that succeeds only if the key does not exist. */
+    private static TxnRequest unlessPresent(Key key, TxnRequest txn) {
+        return TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder()
+                        .setKey(EtcdRequests.text(key.bytes()))
+                        .setTarget(Compare.CompareTarget.CREATE)
+                        .setResult(Compare.CompareResult.EQUAL)
+                        .setCreateRevision(0))
+                .addSuccess(RequestOp.newBuilder().setRequestTxn(txn))
+                .build();
     }
 
     @Override

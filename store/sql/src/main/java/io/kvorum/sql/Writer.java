@@ -5,6 +5,7 @@ import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.sql.dialect.Dialect;
 import io.kvorum.sql.table.KineTable;
 import io.kvorum.sql.table.SeenChange;
+import io.kvorum.store.StopKey;
 import io.kvorum.store.StoreException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -65,8 +66,6 @@ final class Writer implements AutoCloseable {
     private boolean hasReconnected;
 
     private volatile @Nullable StopKey stopKey;
-
-    private record StopKey(Key key, String reason) {}
 
     /** @param table has a connection without auto-commit; the writer closes it */
     Writer(KineTable table, Database database, ChangeFeed feed, InstantSource clock, SqlSettings settings) {
