@@ -85,12 +85,8 @@ public final class Kubelet implements AutoCloseable {
                                 () -> runtime.cri().listContainers(Map.of()))),
                 hostName(),
                 clock);
-        this.nodes = context.proxyInformers().of(Node.class).onChange((_, node) -> {
-            if (node != null
-                    && node.getMetadata().getName().equals(config.identity().name())) {
-                ownNodeListener.accept(node);
-            }
-        });
+        this.nodes = context.proxyInformers().of(Node.class);
+        context.onNodeChange(node -> ownNodeListener.accept(node));
         this.health = new HealthEndpoint(tasks);
         this.registration = parts.started("node registration", new NodeRegistration(context, tasks));
         this.network = parts.started("pod network", new PodNetworking(context, proxyClient, registration));

@@ -11,6 +11,7 @@ import io.kvorum.kubelet.devices.DeviceManager;
 import io.kvorum.kubelet.eviction.PressureGauge;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -39,5 +40,14 @@ record KubeletContext(
         Informer<Node> nodes = proxyInformers.of(Node.class);
         ObjectKey key = ObjectKey.ofCluster(nodeName());
         return () -> nodes.find(key);
+    }
+
+    /** Passes this node's Node to the listener after each change. The listener must not block. */
+    void onNodeChange(Consumer<Node> listener) {
+        proxyInformers.of(Node.class).onChange((_, node) -> {
+            if (node != null && node.getMetadata().getName().equals(nodeName())) {
+                listener.accept(node);
+            }
+        });
     }
 }

@@ -1,8 +1,6 @@
 package io.kvorum.kubelet;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.kvorum.client.ObjectKey;
-import io.kvorum.client.informer.Informer;
 import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.model.EnvironmentFailed;
@@ -17,6 +15,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -37,25 +37,21 @@ final class PodBridge implements AutoCloseable {
     private final BackgroundTask task;
     private volatile List<IpNetwork> podCidrs = List.of();
 
-    PodBridge(KubeletConfig config, List<OverlayConfig> overlays, AddressRequests requests, Informer<Node> nodes) {
-        this.config = config;
+    PodBridge(KubeletContext context, List<OverlayConfig> overlays, AddressRequests requests) {
+        this.config = context.config();
         this.overlays = List.copyOf(overlays);
         this.requests = requests;
+        Supplier<Optional<Node>> node = context.cachedNode();
         this.task = BackgroundTask.named("pod-bridge")
                 .expecting(EnvironmentFailed.class, IOException.class, UncheckedIOException.class)
                 .build(() -> {
                     repair.check(podCidrs);
-                    nodes.find(ObjectKey.ofCluster(config.identity().name()))
+                    node.get()
                             .map(this::podCidrsOf)
                             .filter(cidrs -> !cidrs.equals(podCidrs))
                             .ifPresent(this::write);
                 });
-        nodes.onChange((_, node) -> {
-            if (node != null
-                    && node.getMetadata().getName().equals(config.identity().name())) {
-                verify();
-            }
-        });
+        context.onNodeChange(_ -> verify());
     }
 
     /** Restores the bridge if a part of it was removed, in the background. */

@@ -75,8 +75,7 @@ final class PodNetworking implements AutoCloseable {
         Informers informers = context.proxyInformers();
         this.nodes = informers.of(Node.class);
         this.policies = config.network().enforcesPolicies() ? Optional.of(createPolicies(context)) : Optional.empty();
-        this.bridge =
-                parts.started("pod bridge", new PodBridge(config, createOverlays(informers), addressRequests, nodes));
+        this.bridge = parts.started("pod bridge", new PodBridge(context, createOverlays(informers), addressRequests));
         this.dnsScope = new DnsScope(
                 informers, config.network().hasBuiltInDns(), config.network().clusterDnsAddresses());
         this.proxyMeters = new ProxyMeters(localPods.family(), context.clock());
