@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.kvorum.client.objects.ContainerTotals;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.HashMap;
@@ -130,24 +131,8 @@ public record Resources(long cpu, long memory, Map<String, Long> others) {
     }
 
     private static Resources requested(Pod pod, boolean assume) {
-        Resources running = NONE;
-        for (Container container : pod.getSpec().getContainers()) {
-            running = running.plus(of(pod, container, assume));
-        }
-        Resources sidecars = NONE;
-        Resources starting = NONE;
-        for (Container container : pod.getSpec().getInitContainers()) {
-            Resources own = of(pod, container, assume);
-            if ("Always".equals(container.getRestartPolicy())) {
-                sidecars = sidecars.plus(own);
-                starting = starting.max(sidecars);
-            } else {
-                starting = starting.max(sidecars.plus(own));
-            }
-        }
-        Resources total = pod.getSpec().getInitContainers().isEmpty()
-                ? running
-                : running.plus(sidecars).max(starting);
+        Resources total = ContainerTotals.peak(
+                pod.getSpec(), container -> of(pod, container, assume), NONE, Resources::plus, Resources::max);
         return total.replacedBy(requests(pod.getSpec().getResources()))
                 .plus(parse(pod.getSpec().getOverhead()));
     }

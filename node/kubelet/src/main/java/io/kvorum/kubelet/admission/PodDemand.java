@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.kvorum.client.objects.ContainerTotals;
 import io.kvorum.kubelet.desired.ResourceAmounts;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -52,25 +53,16 @@ public record PodDemand(Map<String, Long> requests, List<HostPort> ports) {
     /** Counts as the scheduler does: the larger of the running containers and any init step, plus the overhead. */
     public static PodDemand of(Pod pod) {
         PodSpec spec = pod.getSpec();
-        Map<String, Long> total = new TreeMap<>();
-        Map<String, Long> largestInit = new TreeMap<>();
-        List<Container> longRunning = new ArrayList<>(spec.getContainers());
-        for (Container init : spec.getInitContainers()) {
-            if ("Always".equals(init.getRestartPolicy())) {
-                longRunning.add(init);
-                merge(total, requests(init), Long::sum);
-            } else {
-                Map<String, Long> step = new TreeMap<>(total);
-                merge(step, requests(init), Long::sum);
-                merge(largestInit, step, Math::max);
-            }
-        }
-        spec.getContainers().forEach(container -> merge(total, requests(container), Long::sum));
-        merge(total, largestInit, Math::max);
+        Map<String, Long> total = new TreeMap<>(ContainerTotals.<Map<String, Long>>peak(
+                spec, container -> requests(container), Map.of(), merging(Long::sum), merging(Math::max)));
         total.putAll(
                 amounts(spec.getResources() == null ? null : spec.getResources().getRequests()));
         merge(total, amounts(spec.getOverhead()), Long::sum);
         total.put(PODS, 1L);
+        List<Container> longRunning = new ArrayList<>(spec.getContainers());
+        spec.getInitContainers().stream()
+                .filter(init -> "Always".equals(init.getRestartPolicy()))
+                .forEach(longRunning::add);
         return new PodDemand(total, hostPorts(longRunning));
     }
 
@@ -120,6 +112,14 @@ public record PodDemand(Map<String, Long> requests, List<HostPort> ports) {
                     name, name.equals(CPU) ? ResourceAmounts.milli(quantity) : ResourceAmounts.whole(quantity)));
         }
         return amounts;
+    }
+
+    private static BinaryOperator<Map<String, Long>> merging(BinaryOperator<Long> how) {
+        return (one, other) -> {
+            Map<String, Long> merged = new TreeMap<>(one);
+            merge(merged, other, how);
+            return merged;
+        };
     }
 
     private static void merge(Map<String, Long> into, Map<String, Long> amounts, BinaryOperator<Long> how) {

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
-import io.kvorum.kubelet.desired.PodResources;
+import io.kvorum.client.objects.ContainerTotals;
 import io.kvorum.kubelet.desired.ResourceAmounts;
 import io.kvorum.kubelet.linux.HugePages;
 import java.util.Optional;
@@ -36,7 +36,7 @@ record HugePageLimits(SortedMap<String, Long> capacityKibibytes) {
     }
 
     private static long ofContainers(Pod pod, String resource) {
-        return PodResources.peak(
+        return ContainerTotals.peak(
                 pod.getSpec(), each -> limit(each.getResources(), resource).orElse(0L), 0L, Long::sum, Long::max);
     }
 

@@ -5,11 +5,10 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import io.kvorum.client.objects.ContainerTotals;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BinaryOperator;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Computes the requests and limits of a pod and of its containers. {@code spec.resources} overrides the sum of the containers. Pure. */
@@ -43,32 +42,14 @@ public final class PodResources {
     }
 
     private ResourceAmounts sumOfContainers() {
-        ResourceAmounts sum =
-                peak(spec, ResourceAmounts::of, ResourceAmounts.NONE, ResourceAmounts::plus, ResourceAmounts::max);
+        ResourceAmounts sum = ContainerTotals.peak(
+                spec, ResourceAmounts::of, ResourceAmounts.NONE, ResourceAmounts::plus, ResourceAmounts::max);
         List<ResourceAmounts> all = Stream.concat(spec.getInitContainers().stream(), spec.getContainers().stream())
                 .map(ResourceAmounts::of)
                 .toList();
         return sum.withLimits(
                 all.stream().allMatch(each -> each.cpuLimitMilli() > 0) ? sum.cpuLimitMilli() : 0,
                 all.stream().allMatch(each -> each.memoryLimit() > 0) ? sum.memoryLimit() : 0);
-    }
-
-    /**
-     * Returns the largest total of the containers that run at the same time. An init container runs with the sidecars listed before it,
-     * and the regular containers run with all sidecars.
-     */
-    public static <T> T peak(
-            PodSpec spec, Function<Container, T> amount, T zero, BinaryOperator<T> plus, BinaryOperator<T> max) {
-        T running = zero;
-        T peak = zero;
-        for (Container init : spec.getInitContainers()) {
-            T starting = plus.apply(running, amount.apply(init));
-            peak = max.apply(peak, starting);
-            if ("Always".equals(init.getRestartPolicy())) {
-                running = starting;
-            }
-        }
-        return max.apply(peak, spec.getContainers().stream().map(amount).reduce(running, plus));
     }
 
     /**
