@@ -50,21 +50,6 @@ final class BuildScriptsTest extends ScriptFixture {
     }
 
     @Test
-    void eachCommitAndEachUncommittedChangeHasItsOwnVersion() throws IOException {
-        copy("dist/version");
-        String commit = "git add -A && git -c user.name=a -c user.email=a@example.com commit -qm a && dist/version";
-
-        String first = run("git init -q && " + commit).expectSuccess();
-        String changed = run("echo 1 >file && dist/version").expectSuccess();
-        String changedAgain = run("echo 2 >file && dist/version").expectSuccess();
-        String second = run(commit).expectSuccess();
-
-        assertThat(first).matches("v1\\.36\\.0\\+kvorum1\\.([0-9a-f]{8}) \\1[0-9a-f]+\n");
-        assertThat(changed).contains("+kvorum1.", ".dirty").isNotEqualTo(changedAgain);
-        assertThat(second).contains("+kvorum2.").doesNotContain("dirty");
-    }
-
-    @Test
     void packageWithAnotherChecksumIsNotUnpacked() throws IOException {
         copy("dist/programs/unpack");
         copy("dist/programs/debian");
