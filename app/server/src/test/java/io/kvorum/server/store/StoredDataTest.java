@@ -60,7 +60,7 @@ class StoredDataTest {
     private static final String ADDRESS = "127.0.0.63";
     /** Starts shortly after the newest sample was written, so that the samples' CAs never expire. */
     private final InstantSource clock = InstantSource.offset(
-            InstantSource.system(), Duration.between(Instant.now(), Instant.parse("2026-12-28T00:00:00Z")));
+            InstantSource.system(), Duration.between(Instant.now(), Instant.parse("2027-01-03T00:00:00Z")));
 
     private static final Key SECRET = Key.of("/registry/secrets/shop/db");
     private static final Key SETTINGS = Key.of("/registry/configmaps/shop/settings");
@@ -73,7 +73,7 @@ class StoredDataTest {
     private record OpenStore(Store store, ServerFiles files) {}
 
     @ParameterizedTest
-    @ValueSource(strings = {"1-etcd", "2-etcd", "2-sqlite", "3-etcd", "3-sqlite"})
+    @ValueSource(strings = {"1-etcd", "2-etcd", "2-sqlite", "3-etcd", "3-sqlite", "3-1.0.0-etcd", "3-1.0.0-sqlite"})
     void dataDirectoryOpensIntactAndKeepsNewWrites(String sample) throws Exception {
         unpack(sample);
         List<String> expected = Files.readAllLines(directory.resolve("expected.txt"));
@@ -112,7 +112,7 @@ class StoredDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1-etcd", "3-etcd", "3-sqlite"})
+    @ValueSource(strings = {"1-etcd", "3-etcd", "3-sqlite", "3-1.0.0-etcd", "3-1.0.0-sqlite"})
     void snapshotIsRestoredOnANewHostWithTheToken(String sample) throws Exception {
         unpack(sample);
         List<String> expected = Files.readAllLines(directory.resolve("expected-snapshot.txt"));
