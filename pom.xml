@@ -413,6 +413,12 @@
       </dependency>
       <dependency>
         <groupId>io.kvorum</groupId>
+        <artifactId>model</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.kvorum</groupId>
         <artifactId>files</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -7,9 +7,9 @@ import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.jraft.JRaftLog;
 import io.kvorum.jraft.JRaftLogConfig;
 import io.kvorum.jraft.wire.PeerSecurity;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,7 +57,7 @@ class ClusterTranscriptTest {
     private List<EtcdUnderTest> debian() throws InterruptedException, ExecutionException {
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
-            ports.add(EtcdUnderTest.freePort());
+            ports.add(FreePorts.port());
         }
         String cluster = ports.stream()
                 .map(port -> "m" + ports.indexOf(port) + "=http://127.0.0.1:" + port)
@@ -81,8 +81,7 @@ class ClusterTranscriptTest {
     private List<EtcdUnderTest> ours() {
         List<Member> initial = new ArrayList<>();
         for (long id = 1; id <= MEMBERS; id++) {
-            InetSocketAddress address =
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), EtcdUnderTest.freePort());
+            InetSocketAddress address = FreePorts.address();
             initial.add(new Member(new MemberId((id << 60) + id), address, false));
         }
         List<EtcdUnderTest> sides = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.kvorum.etcdserver;
 
+import io.kvorum.model.host.DebianPackages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs commands and returns their output. */
 public final class Commands {
-    static final Path ETCD = Path.of("/usr/bin/etcd");
+    static final Path ETCD = DebianPackages.program("etcd");
     static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
 
     private Commands() {}

@@ -41,7 +41,7 @@ class EtcdShimTest {
 
     @BeforeEach
     void start() {
-        assumeTrue(Commands.areThere(), "etcd of Debian is not installed (apt-get install etcd-server etcd-client)");
+        assumeTrue(Commands.areThere(), "etcd of Debian is not installed (./check --full provides it)");
         store = EmbeddedStore.open(
                 EngineConfig.in(directory.resolve("state")), new SingleMemberLog(), InstantSource.system());
         var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

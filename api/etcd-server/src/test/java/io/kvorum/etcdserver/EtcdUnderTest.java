@@ -3,13 +3,13 @@ package io.kvorum.etcdserver;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.etcdserver.backend.EtcdServerConfig;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.testing.SingleMemberLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,14 +62,6 @@ public abstract sealed class EtcdUnderTest implements AutoCloseable {
         throw new AssertionError("no answer within " + START_TIMEOUT + ": " + said);
     }
 
-    static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     String scheme() {
         return keys == null ? "http" : "https";
     }
@@ -79,7 +71,7 @@ public abstract sealed class EtcdUnderTest implements AutoCloseable {
 
     /** Debian's etcd in a process of its own. */
     static final class Debian extends EtcdUnderTest {
-        private final int port = freePort();
+        private final int port = FreePorts.port();
         private final Process process;
 
         /** Starts one member of a cluster; it responds once there is a quorum. */
@@ -103,7 +95,7 @@ public abstract sealed class EtcdUnderTest implements AutoCloseable {
                     "--data-dir=" + directory,
                     "--listen-client-urls=" + endpoint(),
                     "--advertise-client-urls=" + endpoint()));
-            int peerPort = freePort();
+            int peerPort = FreePorts.port();
             command.add("--listen-peer-urls=http://127.0.0.1:" + peerPort);
             command.add("--initial-advertise-peer-urls=http://127.0.0.1:" + peerPort);
             command.add("--initial-cluster=one=http://127.0.0.1:" + peerPort);
@@ -171,7 +163,7 @@ public abstract sealed class EtcdUnderTest implements AutoCloseable {
 
         /** Starts one member of a cluster, which publishes its client URLs. */
         static Ours oneOf(EngineConfig config, ReplicatedLog log, String name, int peerPort) {
-            int port = freePort();
+            int port = FreePorts.port();
             return new Ours(
                     config,
                     log,

@@ -13,6 +13,7 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
@@ -21,7 +22,6 @@ import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.StoreException;
 import java.lang.reflect.Proxy;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,7 +83,7 @@ class JoinTest {
     }
 
     private static Member member(long id) {
-        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), EtcdUnderTest.freePort());
+        InetSocketAddress address = FreePorts.address();
         return new Member(new MemberId(id), address, false);
     }
 

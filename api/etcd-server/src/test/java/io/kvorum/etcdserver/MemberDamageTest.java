@@ -10,13 +10,12 @@ import io.kvorum.files.Directories;
 import io.kvorum.jraft.JRaftLog;
 import io.kvorum.jraft.JRaftLogConfig;
 import io.kvorum.jraft.wire.PeerSecurity;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberDamaged;
 import io.kvorum.raft.MemberId;
 import io.kvorum.store.testing.StoreCalls;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -211,7 +210,7 @@ class MemberDamageTest {
     }
 
     private static Running start(Path directory, long id) {
-        var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), EtcdUnderTest.freePort());
+        var address = FreePorts.address();
         var self = new Member(new MemberId(id), address, false);
         JRaftLog log = JRaftLog.open(new JRaftLogConfig(
                 directory.resolve("wal"),

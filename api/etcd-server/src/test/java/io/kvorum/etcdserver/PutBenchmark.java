@@ -9,10 +9,9 @@ import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.jraft.JRaftLog;
 import io.kvorum.jraft.JRaftLogConfig;
 import io.kvorum.jraft.wire.PeerSecurity;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,10 +34,7 @@ final class PutBenchmark {
     public static void main(String[] arguments) throws Exception {
         Duration duration = Duration.ofSeconds(arguments.length == 0 ? 5 : Long.parseLong(arguments[0]));
         Path directory = Files.createTempDirectory(Path.of("target"), "put-rate");
-        Member self = new Member(
-                new MemberId(1),
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), EtcdUnderTest.freePort()),
-                false);
+        Member self = new Member(new MemberId(1), FreePorts.address(), false);
         JRaftLogConfig config = new JRaftLogConfig(
                 directory.resolve("raft"),
                 self.id(),

@@ -12,9 +12,9 @@ import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.jraft.JRaftLog;
 import io.kvorum.jraft.JRaftLogConfig;
 import io.kvorum.jraft.wire.PeerSecurity;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,8 +47,7 @@ class ThreeMembersTest {
         assumeTrue(Commands.areThere(), "etcdctl is not installed");
         List<Member> initial = new ArrayList<>();
         for (long id = 1; id <= 3; id++) {
-            InetSocketAddress address =
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), EtcdUnderTest.freePort());
+            InetSocketAddress address = FreePorts.address();
             initial.add(new Member(new MemberId(id), address, false));
         }
         for (Member member : initial) {

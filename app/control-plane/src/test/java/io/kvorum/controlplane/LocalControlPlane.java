@@ -14,6 +14,7 @@ import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.ApiServerNames;
 import io.kvorum.pki.Identity;
@@ -23,9 +24,6 @@ import io.kvorum.pki.Trust;
 import io.kvorum.registry.request.ValueEncryption;
 import io.kvorum.store.LeaderRole;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -84,11 +82,11 @@ public final class LocalControlPlane implements AutoCloseable {
         parts.started("data directory lock", DataDirectoryLock.take(directory));
         InstantSource clock = InstantSource.system();
         var certificates = ServerCertificates.open(directory.resolve("tls"), clock);
-        var api = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
+        var api = FreePorts.address();
         var settings = new ControlPlaneSettings(
                 directory,
                 NODE,
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort()),
+                FreePorts.address(),
                 api,
                 ClusterNetwork.STANDARD,
                 _ -> false,
@@ -134,13 +132,6 @@ public final class LocalControlPlane implements AutoCloseable {
                 () -> new ApiServerNames(List.of()),
                 new ControlPlane.LeaderWork(Set.of(LeaderRole.values()), (_, _, _) -> {}, (_, _, _) -> {}));
         return new LocalControlPlane(certificates, parts, apiServer, URI.create("https://127.0.0.1:" + api.getPort()));
-    }
-
-    /** Returns a port that was free a moment ago. */
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     /** Returns the API server's URL, such as {@code https://127.0.0.1:40123}. */

@@ -1,12 +1,12 @@
 package io.kvorum.etcdctl;
 
+import io.kvorum.model.host.DebianPackages;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.LeafFiles;
 import io.kvorum.pki.LeafProfile;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,16 +14,12 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /** Real etcd servers on loopback, for the duration of a test. */
 final class RealEtcd implements AutoCloseable {
-    static final Path SERVER = Path.of("/usr/bin/etcd");
+    static final Path SERVER = DebianPackages.program("etcd");
     static final Path CLIENT = Path.of("/usr/bin/etcdctl");
-    /** Below the ephemeral range, so that no connection and no concurrent test takes a port before etcd binds it. */
-    private static final AtomicInteger NEXT_PORT =
-            new AtomicInteger(20_000 + (int) (ProcessHandle.current().pid() % 50) * 200);
 
     private final Path directory;
     private final boolean tls;
@@ -35,8 +31,8 @@ final class RealEtcd implements AutoCloseable {
         this.directory = Files.createDirectories(directory);
         this.tls = tls;
         for (int i = 0; i < members; i++) {
-            clientPorts.add(freePort());
-            peerPorts.add(freePort());
+            clientPorts.add(FreePorts.port());
+            peerPorts.add(FreePorts.port());
         }
         if (tls) {
             makeCertificates();
@@ -123,17 +119,6 @@ final class RealEtcd implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("m" + member + ".log").toFile())
                 .start();
-    }
-
-    private static int freePort() throws IOException {
-        for (int attempt = 0; attempt < 100; attempt++) {
-            try (var socket = new ServerSocket(NEXT_PORT.getAndIncrement(), 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
-            } catch (BindException _) {
-                // Another process uses this port.
-            }
-        }
-        throw new AssertionError("no free port below " + NEXT_PORT);
     }
 
     private static void awaitPort(int port) {

@@ -18,6 +18,7 @@ import io.kvorum.membership.EtcdMembership;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
@@ -30,9 +31,7 @@ import io.kvorum.supervisor.ServingNames;
 import io.kvorum.supervisor.Supervisor;
 import io.kvorum.supervisor.SupervisorParts;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,12 +54,12 @@ final class RevocationServer implements AutoCloseable {
         InstantSource clock = InstantSource.system();
         certificates = ServerCertificates.open(directory.resolve("tls"), clock);
         certificates.admin(); // writes the files that the command reads
-        InetSocketAddress address = freeAddress();
+        InetSocketAddress address = FreePorts.address();
         url = URI.create("https://127.0.0.1:" + address.getPort());
         var settings = new ControlPlaneSettings(
                 directory,
                 "server",
-                freeAddress(),
+                FreePorts.address(),
                 address,
                 ClusterNetwork.STANDARD,
                 _ -> false,
@@ -116,12 +115,6 @@ final class RevocationServer implements AutoCloseable {
         parts.started("listener", listener).start();
         revocations.enforceOn(listener);
         assertThat(api.awaitBootstrap(START_LIMIT)).isTrue();
-    }
-
-    private static InetSocketAddress freeAddress() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return (InetSocketAddress) socket.getLocalSocketAddress();
-        }
     }
 
     @Override

@@ -2,10 +2,9 @@ package io.kvorum.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.MemberId;
-import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -93,7 +92,7 @@ class MemberDiscoveryTest {
     void membersWithoutALeaderDiscoverEachOther() throws Exception {
         var atFirst = new LinkedBlockingQueue<MemberId>();
         var atSecond = new LinkedBlockingQueue<MemberId>();
-        var place = new InetSocketAddress("127.255.255.255", freePort());
+        var place = new InetSocketAddress("127.255.255.255", FreePorts.port());
         try (MemberDiscovery first = searching(1, atFirst);
                 MemberDiscovery second = searching(2, atSecond)) {
             first.callInto(place);
@@ -107,7 +106,7 @@ class MemberDiscoveryTest {
     @Test
     void announcementsAreReceivedAgainAfterTheSocketWasClosed() throws Exception {
         var atFirst = new LinkedBlockingQueue<MemberId>();
-        var place = new InetSocketAddress("127.255.255.255", freePort());
+        var place = new InetSocketAddress("127.255.255.255", FreePorts.port());
         try (MemberDiscovery first = searching(1, atFirst);
                 MemberDiscovery second = searching(2, new LinkedBlockingQueue<>())) {
             first.callInto(place);
@@ -124,11 +123,5 @@ class MemberDiscoveryTest {
                 SECRET,
                 () -> new Leadership(0, null, false),
                 (other, address) -> found.add(other));
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new DatagramSocket(new InetSocketAddress("127.0.0.1", 0))) {
-            return socket.getLocalPort();
-        }
     }
 }

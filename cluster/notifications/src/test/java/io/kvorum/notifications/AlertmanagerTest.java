@@ -3,6 +3,7 @@ package io.kvorum.notifications;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.kvorum.model.host.DebianPackages;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.snapshot.s3.ProxyRules;
 import io.kvorum.status.HealthProblem;
@@ -29,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Sends alerts to Debian's Alertmanager, which listens on the loopback interface with clustering disabled. */
 class AlertmanagerTest {
-    private static final Path PROGRAM = Path.of("/usr/bin/prometheus-alertmanager");
+    private static final Path PROGRAM = DebianPackages.program("prometheus-alertmanager");
     private static final Pattern LISTENING = Pattern.compile("Listening on.*address=(127\\.0\\.0\\.1:\\d+)");
     private static final List<HealthProblem> NONE = List.of();
     private static final List<HealthProblem> SHOP =
@@ -40,8 +41,7 @@ class AlertmanagerTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        assumeTrue(
-                Files.isExecutable(PROGRAM), "Alertmanager is not installed (apt-get install prometheus-alertmanager)");
+        assumeTrue(Files.isExecutable(PROGRAM), "Alertmanager is not installed (./check --full provides it)");
         Path config = Files.writeString(
                 directory.resolve("config.yaml"), "{route: {receiver: none}, receivers: [{name: none}]}");
         process = new ProcessBuilder(
@@ -50,6 +50,7 @@ class AlertmanagerTest {
                         "--storage.path=" + directory,
                         "--web.listen-address=127.0.0.1:0",
                         "--cluster.listen-address=")
+                .directory(DebianPackages.root("prometheus-alertmanager").toFile())
                 .start();
         url = BoundedCall.start(
                         Duration.ofSeconds(60),

@@ -1,10 +1,11 @@
 package io.kvorum.externaletcd;
 
+import io.kvorum.model.host.DebianPackages;
+import io.kvorum.model.host.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A process of Debian's etcd, on loopback ports that stay the same across restarts. */
 final class DebianEtcd implements AutoCloseable {
-    static final Path PROGRAM = Path.of("/usr/bin/etcd");
-    static final String MISSING = "no etcd on this machine: apt-get install etcd-server";
+    static final Path PROGRAM = DebianPackages.program("etcd");
+    static final String MISSING = "no etcd on this machine; ./check --full provides it";
     private static final long START_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Path directory;
@@ -39,7 +40,7 @@ final class DebianEtcd implements AutoCloseable {
 
     /** A cluster of one. */
     static DebianEtcd alone(Path directory, String... more) {
-        return oneOf(directory, "one", freePort(), freePort(), List.of(more));
+        return oneOf(directory, "one", FreePorts.port(), FreePorts.port(), List.of(more));
     }
 
     private static DebianEtcd oneOf(Path directory, String name, int port, int peerPort, List<String> more) {
@@ -69,7 +70,7 @@ final class DebianEtcd implements AutoCloseable {
         List<Integer> peers = new ArrayList<>();
         List<String> names = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            peers.add(freePort());
+            peers.add(FreePorts.port());
             names.add("m%d=http://127.0.0.1:%d".formatted(i, peers.get(i)));
         }
         List<DebianEtcd> members = new ArrayList<>();
@@ -77,19 +78,11 @@ final class DebianEtcd implements AutoCloseable {
             members.add(oneOf(
                     directory,
                     "m" + i,
-                    freePort(),
+                    FreePorts.port(),
                     peers.get(i),
                     List.of("--initial-cluster=" + String.join(",", names))));
         }
         return members;
-    }
-
-    private static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     String endpoint() {

@@ -3,6 +3,7 @@ package io.kvorum.jraft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.jraft.wire.PeerSecurity;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.Join;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
@@ -105,7 +106,7 @@ class CatchUpTest {
 
     @Test
     void brokenTransferResumesWithTheSameCopy() throws Exception {
-        InetSocketAddress bind = TestMember.freeAddress();
+        InetSocketAddress bind = FreePorts.address();
         SlowLink link = linkTo(bind);
         Member first = new Member(new MemberId(1), link.address, false);
         TestMember leader = start(first, bind, List.of(first), 10);
@@ -158,7 +159,7 @@ class CatchUpTest {
         Member first = TestMember.voter(1);
         TestMember leader = start(first, first.peerAddress(), List.of(first), 10_000);
         leader.awaitLead();
-        InetSocketAddress bind = TestMember.freeAddress();
+        InetSocketAddress bind = FreePorts.address();
         SlowLink link = linkTo(bind);
         Member second = new Member(new MemberId(2), link.address, true);
         TestMember slow = start(second, bind, List.of(), 10_000);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.jraft.storage.RestoredLog;
 import io.kvorum.jraft.wire.PeerSecurity;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
@@ -332,7 +333,7 @@ class ClusterTest {
         Member first = TestMember.voter(1);
         TestMember lone = start(config(first, List.of(first)));
         lone.awaitLead();
-        Member absent = new Member(new MemberId(9), TestMember.freeAddress(), true);
+        Member absent = new Member(new MemberId(9), FreePorts.address(), true);
         lone.log.addLearner(absent, SOON);
 
         assertThatThrownBy(() -> lone.log.promote(absent.id(), SOON))

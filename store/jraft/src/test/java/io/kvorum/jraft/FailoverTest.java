@@ -2,6 +2,7 @@ package io.kvorum.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.MemberId;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ class FailoverTest {
         Files.createDirectory(directory.resolve("keys"));
         for (long id = 1; id <= 4; id++) {
             authority.save(directory.resolve("keys"), new MemberId(id));
-            ports.put(id, TestMember.freeAddress().getPort());
+            ports.put(id, FreePorts.address().getPort());
         }
         initial = "1=%d,2=%d,3=%d".formatted(ports.get(1L), ports.get(2L), ports.get(3L));
         startAll();

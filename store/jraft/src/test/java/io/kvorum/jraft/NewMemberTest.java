@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
 import java.io.IOException;
@@ -32,7 +33,7 @@ class NewMemberTest {
     void memberWithASlowFirstHandshakeIsAddedWithoutAnError() throws IOException {
         Member first = TestMember.voter(1);
         var second = new MemberId(2);
-        InetSocketAddress behind = TestMember.freeAddress();
+        InetSocketAddress behind = FreePorts.address();
         var said = new ListAppender<ILoggingEvent>();
         said.start();
         var logger = (Logger) LoggerFactory.getLogger("com.alipay.sofa.jraft");

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.jraft.wire.PeerSecurity;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.Join;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
@@ -31,7 +32,7 @@ class PromotionTest {
     private Path directory;
 
     private final Member first = TestMember.voter(1);
-    private final InetSocketAddress secondBind = TestMember.freeAddress();
+    private final InetSocketAddress secondBind = FreePorts.address();
     private SlowLink link;
     private Member second;
     private TestMember leader;

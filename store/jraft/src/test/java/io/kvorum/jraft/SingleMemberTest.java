@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvorum.jraft.storage.LogUnusable;
 import io.kvorum.jraft.wire.PeerSecurity;
 import io.kvorum.model.Bytes;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberDamaged;
@@ -150,7 +151,7 @@ class SingleMemberTest {
         try (var member = start()) {
             member.write("before");
         }
-        var moved = new Member(self.id(), TestMember.freeAddress(), false);
+        var moved = new Member(self.id(), FreePorts.address(), false);
         var config = TestMember.config(directory, moved, List.of(), new PeerSecurity.PlainOnLoopback());
         try (var member = TestMember.start(config)) {
             member.awaitLead();

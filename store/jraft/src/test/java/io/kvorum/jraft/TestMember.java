@@ -1,12 +1,10 @@
 package io.kvorum.jraft;
 
 import io.kvorum.jraft.wire.PeerSecurity;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
-import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -90,15 +88,7 @@ public final class TestMember implements AutoCloseable {
     }
 
     public static Member voter(long id) {
-        return new Member(new MemberId(id), freeAddress(), false);
-    }
-
-    public static InetSocketAddress freeAddress() {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new InetSocketAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort());
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        }
+        return new Member(new MemberId(id), FreePorts.address(), false);
     }
 
     public Member asLearner() {

@@ -3,11 +3,10 @@ package io.kvorum.snapshot;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.Revision;
+import io.kvorum.model.host.DebianPackages;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.LeaseId;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.Assumptions;
 
 /** A real etcd on loopback and its etcdctl, as the reference implementation. Not thread-safe. */
 final class RealEtcd implements AutoCloseable {
-    private static final Path ETCD = Path.of("/usr/bin/etcd");
+    private static final Path ETCD = DebianPackages.program("etcd");
     private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern PAIR = Pattern.compile("\\{\"key\":\"[^}]*}");
@@ -45,13 +44,13 @@ final class RealEtcd implements AutoCloseable {
     static void mustBeInstalled() {
         Assumptions.assumeTrue(
                 Files.isExecutable(ETCD) && Files.isExecutable(ETCDCTL),
-                "etcd and etcdctl of Debian are not installed (apt-get install etcd-server etcd-client)");
+                "etcd and etcdctl of Debian are not installed (./check --full provides it)");
     }
 
     /** Starts etcd on the subdirectory {@code data}, which may be the result of a restore. */
     static RealEtcd start(Path directory) throws Exception {
-        int client = freePort();
-        int peer = freePort();
+        int client = FreePorts.port();
+        int peer = FreePorts.port();
         List<String> command = List.of(
                 ETCD.toString(),
                 "--data-dir=" + directory.resolve("data"),
@@ -74,12 +73,6 @@ final class RealEtcd implements AutoCloseable {
             }
         }
         return etcd;
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private boolean isServing() throws Exception {

@@ -1,5 +1,6 @@
 package io.kvorum.sql;
 
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.LeafFiles;
@@ -7,12 +8,12 @@ import io.kvorum.pki.LeafProfile;
 import io.kvorum.pki.Pem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,16 +32,13 @@ final class DatabaseProcess implements AutoCloseable {
     private static final String USER = "nobody";
 
     private final Path directory;
-    private final int port;
+    private final int port = FreePorts.port();
     private @Nullable Process process;
 
     DatabaseProcess(String name) {
         try {
             directory = Files.createTempDirectory(name);
             giveToServer(directory);
-            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                port = socket.getLocalPort();
-            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -50,6 +49,20 @@ final class DatabaseProcess implements AutoCloseable {
         if (isRoot()) {
             Files.setOwner(
                     file, file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(USER));
+        }
+    }
+
+    /** Copies a directory into the server's own, because its user may have no access to the original. */
+    Path copy(Path source) {
+        Path target = directory.resolve(source.getFileName());
+        try (Stream<Path> files = Files.walk(source)) {
+            for (Path file : files.toList()) {
+                Path copy = target.resolve(source.relativize(file));
+                Files.copy(file, copy, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
+            }
+            return target;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

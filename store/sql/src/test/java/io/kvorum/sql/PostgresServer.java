@@ -2,6 +2,7 @@ package io.kvorum.sql;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.kvorum.model.host.DebianPackages;
 import io.kvorum.pki.LeafFiles;
 import io.kvorum.sql.endpoint.Datastore;
 import io.kvorum.sql.endpoint.Endpoint;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Debian's PostgreSQL, or the one in the directory KVORUM_POSTGRES, for one test class. Each test takes its own database. */
 final class PostgresServer implements DatabaseServer {
-    private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
+    private static final Path PACKAGE = DebianPackages.root("postgresql");
+    private static final Path VERSIONS = PACKAGE.resolve("usr/lib/postgresql");
     private static final Duration SET_UP_LIMIT = Duration.ofMinutes(2);
 
     private final DatabaseProcess process = new DatabaseProcess("postgres");
@@ -33,7 +35,8 @@ final class PostgresServer implements DatabaseServer {
     private int databases;
 
     private PostgresServer(Path programs, @Nullable PostgresServer primary) {
-        this.programs = programs;
+        boolean isUnpacked = PACKAGE.getParent() != null && programs.startsWith(PACKAGE);
+        this.programs = isUnpacked ? process.copy(PACKAGE).resolve(PACKAGE.relativize(programs)) : programs;
         keys = ClientKeys.in(process.directory().resolve("keys"));
         certificate = process.certificate(keys.authority());
         if (primary == null) {
@@ -53,7 +56,7 @@ final class PostgresServer implements DatabaseServer {
 
     /** Starts a streaming replica of this server. */
     PostgresServer replica() {
-        return new PostgresServer(programs, this);
+        return new PostgresServer(installed().orElseThrow(), this);
     }
 
     void promote() {
@@ -76,7 +79,7 @@ final class PostgresServer implements DatabaseServer {
     /** Skips the test if the server is not installed. */
     static PostgresServer started() {
         Optional<Path> programs = installed();
-        assumeTrue(programs.isPresent(), "no PostgreSQL on this machine: apt-get install postgresql");
+        assumeTrue(programs.isPresent(), "no PostgreSQL on this machine; ./check --full provides it");
         return new PostgresServer(programs.orElseThrow(), null);
     }
 

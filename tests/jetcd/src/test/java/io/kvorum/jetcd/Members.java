@@ -1,10 +1,9 @@
 package io.kvorum.jetcd;
 
+import io.kvorum.model.host.DebianPackages;
+import io.kvorum.model.host.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,10 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** One or more member processes on loopback, either Kvorum or Debian's etcd. Not thread-safe. */
 final class Members implements AutoCloseable {
-    private static final Path ETCD = Path.of("/usr/bin/etcd");
+    private static final Path ETCD = DebianPackages.program("etcd");
     private static final Path MEMBER = Path.of("../member/target");
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -30,7 +30,7 @@ final class Members implements AutoCloseable {
 
     private Members(Path directory, int count) {
         this.directory = directory;
-        List<Integer> ports = freePorts(2 * count);
+        List<Integer> ports = Stream.generate(FreePorts::port).limit(2L * count).toList();
         this.clientPorts = ports.subList(0, count);
         this.peerPorts = ports.subList(count, 2 * count);
     }
@@ -56,25 +56,6 @@ final class Members implements AutoCloseable {
                             "-cp",
                             path,
                             "io.kvorum.member.Main"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static List<Integer> freePorts(int count) {
-        List<ServerSocket> sockets = new ArrayList<>();
-        List<Integer> ports = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                ServerSocket socket = new ServerSocket();
-                sockets.add(socket);
-                socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-                ports.add(socket.getLocalPort());
-            }
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-            return ports;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

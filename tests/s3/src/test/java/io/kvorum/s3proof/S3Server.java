@@ -1,10 +1,10 @@
 package io.kvorum.s3proof;
 
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.snapshot.s3.ProxyRules;
 import io.kvorum.snapshot.s3.S3Settings;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,8 +35,8 @@ final class S3Server implements AutoCloseable {
     }
 
     static S3Server start(Path directory) throws IOException, InterruptedException {
-        int port = freePort();
-        int securePort = freePort();
+        int port = FreePorts.port();
+        int securePort = FreePorts.port();
         makeCertificate(directory);
         Files.createDirectories(directory.resolve("data/backups"));
         Path settings = directory.resolve("s3proxy.conf");
@@ -130,12 +130,6 @@ final class S3Server implements AutoCloseable {
                         "127.0.0.1:" + port, S3Settings.Lookup.PATH, false, isUnverified, authority, proxies),
                 Optional.of(KEYS),
                 Duration.ofSeconds(60));
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private void awaitStart() throws IOException {

@@ -10,8 +10,7 @@ import io.kvorum.apiserver.proxy.Egress;
 import io.kvorum.apiserver.proxy.ServiceBackends;
 import io.kvorum.apiserver.webhook.WebhookAddress.AtUrl;
 import io.kvorum.apiserver.webhook.WebhookAddress.OfService;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.kvorum.model.host.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -101,11 +100,7 @@ class WebhookCallsTest {
 
     @Test
     void unreachablePodIsSkipped() throws Exception {
-        int free;
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            free = socket.getLocalPort();
-        }
-        runBehindTheService(free, program.port());
+        runBehindTheService(FreePorts.port(), program.port());
         for (int i = 0; i < 8; i++) {
             assertThat(calls.ask(service(program.authorities()), QUESTION, SOON))
                     .isEqualTo(QUESTION);

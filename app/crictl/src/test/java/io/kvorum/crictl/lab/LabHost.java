@@ -2,6 +2,7 @@ package io.kvorum.crictl.lab;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kvorum.model.host.DebianPackages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -48,8 +49,7 @@ final class LabHost implements AutoCloseable {
     String obstacle() {
         Ended check = lab("", "check");
         String missing = Stream.of("containerd", "runc", "busybox", "ctr")
-                .filter(name -> Stream.of("/usr/bin/", "/usr/sbin/", "/bin/", "/sbin/")
-                        .noneMatch(place -> Files.isExecutable(Path.of(place + name))))
+                .filter(name -> !Files.isExecutable(DebianPackages.program(name)))
                 .reduce("", (all, name) -> all + " " + name);
         return check.exitCode() == 0 ? missing.strip() : check.err().strip();
     }

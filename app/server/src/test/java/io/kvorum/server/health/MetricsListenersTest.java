@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.http.Endpoint;
 import io.kvorum.model.TlsRules;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
@@ -66,7 +67,7 @@ class MetricsListenersTest {
                 new ComponentHttpsServer(new ComponentEndpoint(api), certificates, List.of("node"), rules, clock);
         var tls = Trust.clientContext(certificates.serverAuthorities(), new ReloadableKeyManager(certificates.admin()));
         try (ServerSocket taken = loopbackSocket()) {
-            int free = freePort();
+            int free = FreePorts.port();
             try (var listeners = new MetricsListeners(
                             List.of(onPort(taken.getLocalPort()), onPort(free)), TlsRules.STANDARD, server);
                     HttpClient http = HttpClient.newBuilder().sslContext(tls).build()) {
@@ -93,12 +94,6 @@ class MetricsListenersTest {
 
     private static ServerSocket loopbackSocket() throws IOException {
         return new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = loopbackSocket()) {
-            return socket.getLocalPort();
-        }
     }
 
     private static int status(HttpClient http, int port, String path) throws IOException, InterruptedException {

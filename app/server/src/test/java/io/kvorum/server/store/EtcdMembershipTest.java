@@ -13,13 +13,12 @@ import io.kvorum.membership.EtcdMembership;
 import io.kvorum.membership.KnownServersFile;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
 import io.kvorum.supervisor.StoreMembers.StoreMember;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -45,10 +44,10 @@ class EtcdMembershipTest {
 
     @BeforeEach
     void addASecondMemberThatNeverStarted() throws IOException, InterruptedException {
-        InetSocketAddress address = freeAddress();
+        InetSocketAddress address = FreePorts.address();
         first = open(log(FIRST.id(), address, List.of(new Member(FIRST.id(), address, false))));
         assertThat(EmbeddedStoreStartup.awaitLeader(first, TIMEOUT)).isTrue();
-        addedAt = freeAddress();
+        addedAt = FreePorts.address();
         first.members().add(SECOND, urls(addedAt), false);
     }
 
@@ -68,7 +67,7 @@ class EtcdMembershipTest {
 
     @Test
     void interruptedJoinResumesAtANewAddress() throws IOException {
-        InetSocketAddress moved = freeAddress();
+        InetSocketAddress moved = FreePorts.address();
         JRaftLog log = log(SECOND, moved, List.of());
         log.resumeJoin(addedAt);
         EmbeddedStore second = open(log);
@@ -100,11 +99,5 @@ class EtcdMembershipTest {
 
     private static List<String> urls(InetSocketAddress address) {
         return List.of("https://127.0.0.1:" + address.getPort());
-    }
-
-    private static InetSocketAddress freeAddress() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return (InetSocketAddress) socket.getLocalSocketAddress();
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.lab;
 
+import io.kvorum.model.host.DebianPackages;
 import io.kvorum.process.Command;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,8 +40,7 @@ final class LabHost implements AutoCloseable {
     String obstacle() {
         Command.Outcome outcome = lab("check").run();
         String programs = Stream.of("containerd", "runc", "gcc", "busybox", "nft")
-                .filter(name -> Stream.of("/usr/bin/", "/usr/sbin/", "/bin/", "/sbin/")
-                        .noneMatch(place -> Files.isExecutable(Path.of(place + name))))
+                .filter(name -> !Files.isExecutable(DebianPackages.program(name)))
                 .reduce("", (all, name) -> all + " " + name);
         return outcome.succeeded() ? programs.strip() : outcome.errors().strip();
     }

@@ -3,6 +3,7 @@ package io.kvorum.network.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.kvorum.model.host.FreePorts;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -57,8 +58,7 @@ class DnsServerTest {
                 Duration.ofMillis(300),
                 InstantSource.system(),
                 new Random(7));
-        server = DnsServer.open(
-                new InetSocketAddress("127.0.0.1", 0), new Responder(zone, forwarder, () -> custom, new Random(7)));
+        server = DnsServer.open(FreePorts.address(), new Responder(zone, forwarder, () -> custom, new Random(7)));
     }
 
     @AfterEach

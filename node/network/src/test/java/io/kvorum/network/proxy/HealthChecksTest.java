@@ -3,10 +3,9 @@ package io.kvorum.network.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.model.host.FreePorts;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class HealthChecksTest {
     @Test
     void loadBalancersLearnWhetherThisNodeHasBackends() throws Exception {
-        int port = freePort();
+        int port = FreePorts.port();
         try (var checks = new HealthChecks("127.0.0.1");
                 var client = HttpClient.newHttpClient()) {
             checks.serve(one(port, 2));
@@ -42,7 +41,7 @@ class HealthChecksTest {
 
     @Test
     void endlessRequestLineClosesOnlyThatConnection() throws Exception {
-        int port = freePort();
+        int port = FreePorts.port();
         try (var checks = new HealthChecks("127.0.0.1");
                 var client = HttpClient.newHttpClient()) {
             checks.serve(one(port, 1));
@@ -71,12 +70,5 @@ class HealthChecksTest {
                 .timeout(Duration.ofSeconds(5))
                 .build();
         return client.send(request, HttpResponse.BodyHandlers.ofString());
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress("127.0.0.1", 0));
-            return socket.getLocalPort();
-        }
     }
 }

@@ -8,6 +8,7 @@ import io.kvorum.jraft.JRaftLogConfig;
 import io.kvorum.jraft.TestKeys;
 import io.kvorum.jraft.TestMember;
 import io.kvorum.jraft.TestProposal;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberRemoved;
@@ -89,7 +90,7 @@ class PeerDiscoveryTest {
         List.copyOf(started).forEach(this::stop);
 
         Map<Member, InetSocketAddress> moved = new HashMap<>();
-        three.forEach(member -> moved.put(member, TestMember.freeAddress()));
+        three.forEach(member -> moved.put(member, FreePorts.address()));
         three.forEach(member -> startElsewhere(member, moved.get(member)));
         TestMember first = started.getFirst();
         first.log.learnAddress(three.get(1).id(), moved.get(three.get(1)));
@@ -118,7 +119,7 @@ class PeerDiscoveryTest {
         TestMember follower = follower();
         Member self = three.get((int) follower.id.value() - 1);
         stop(follower);
-        TestMember moved = startElsewhere(self, TestMember.freeAddress());
+        TestMember moved = startElsewhere(self, FreePorts.address());
         writeByWhoeverLeads("after");
         moved.awaitEntry("after");
     }
@@ -129,7 +130,7 @@ class PeerDiscoveryTest {
         three.subList(0, 2).forEach(member -> start(config(member, three)));
         leader().write("before");
 
-        startElsewhere(three.get(2), TestMember.freeAddress()).awaitEntry("before");
+        startElsewhere(three.get(2), FreePorts.address()).awaitEntry("before");
     }
 
     @Test
@@ -138,7 +139,7 @@ class PeerDiscoveryTest {
         TestMember leader = leader();
         leader.write("before");
         TestMember follower = follower();
-        leader.log.update(follower.id, TestMember.freeAddress(), SOON);
+        leader.log.update(follower.id, FreePorts.address(), SOON);
         leader.write("during");
         follower.awaitEntry("during");
         Member self = three.get((int) follower.id.value() - 1);

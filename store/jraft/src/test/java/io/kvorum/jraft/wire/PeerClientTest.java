@@ -8,12 +8,10 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.Member;
 import io.kvorum.raft.MemberId;
-import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,16 +34,8 @@ class PeerClientTest {
     @TempDir
     private Path directory;
 
-    private final Member here = new Member(new MemberId(1), freeAddress(), false);
-    private final Member there = new Member(new MemberId(2), freeAddress(), false);
-
-    private static InetSocketAddress freeAddress() {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new InetSocketAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort());
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        }
-    }
+    private final Member here = new Member(new MemberId(1), FreePorts.address(), false);
+    private final Member there = new Member(new MemberId(2), FreePorts.address(), false);
 
     private PeerNetwork network(Member member, ScheduledExecutorService timers) {
         return new PeerNetwork(

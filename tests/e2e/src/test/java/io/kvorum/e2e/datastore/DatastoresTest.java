@@ -7,8 +7,6 @@ import io.kvorum.e2e.fixture.Await;
 import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,7 +19,6 @@ class DatastoresTest {
 
     private static final Duration COMMAND = Duration.ofSeconds(60);
     private static final String SERVICE = "kvorum";
-    private static final Path ETCD = Path.of("/usr/bin/etcd");
 
     @RegisterExtension
     private final Lab lab = new Lab("stores", "10.103.0", 2);
@@ -94,7 +91,7 @@ class DatastoresTest {
 
     @Test
     void serversOnOneExternalEtcdFormAClusterAndServeReadsWhileItIsDown() {
-        assumeTrue(Files.isExecutable(ETCD), "etcd of Debian is not installed (apt-get install etcd-server)");
+        assumeTrue(Shell.has("etcd"), "etcd of Debian is not installed (./check --full provides it)");
         String endpoint = "--datastore-endpoint=http://%s:2379".formatted(lab.address("h1"));
         spawn("h1", endpoint);
         Await.until(
@@ -128,7 +125,7 @@ class DatastoresTest {
 
     @Test
     void clusterInitDoesNotSplitServersThatShareADatastore() {
-        assumeTrue(Files.isExecutable(ETCD), "etcd of Debian is not installed (apt-get install etcd-server)");
+        assumeTrue(Shell.has("etcd"), "etcd of Debian is not installed (./check --full provides it)");
         String endpoint = "--datastore-endpoint=http://%s:2379".formatted(lab.address("h1"));
         startEtcd();
         serve("h1", endpoint);
@@ -155,7 +152,7 @@ class DatastoresTest {
                 "h1",
                 "etcd",
                 List.of(
-                        ETCD.toString(),
+                        "etcd",
                         "--data-dir=/var/lib/rancher/etcd",
                         "--listen-client-urls=http://0.0.0.0:2379",
                         "--advertise-client-urls=http://" + lab.address("h1") + ":2379"));

@@ -8,8 +8,6 @@ import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.ServerCluster;
 import io.kvorum.e2e.fixture.Shell;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,8 +47,8 @@ class FromAndToK3sTest {
     @BeforeAll
     static void start() throws Exception {
         assumeTrue(
-                Files.isExecutable(Path.of("/usr/bin/etcd")) && Files.isExecutable(Path.of("/usr/bin/etcdctl")),
-                "etcd and etcdctl of Debian are not installed (apt-get install etcd-server etcd-client)");
+                Shell.has("etcd") && Files.isExecutable(Path.of("/usr/bin/etcdctl")),
+                "etcd and etcdctl of Debian are not installed (./check --full provides it)");
         k3s = new K3sCluster(Files.createDirectory(directory.resolve("k3s")));
         try (Etcd etcd = Etcd.start(directory.resolve("etcd"), directory.resolve("etcd.log"))) {
             etcd.put(
@@ -209,8 +207,9 @@ class FromAndToK3sTest {
     /** Debian's etcd on loopback. */
     private record Etcd(Process process, String endpoint, Path values) implements AutoCloseable {
         static Etcd start(Path data, Path log) throws IOException {
-            String client = "http://127.0.0.1:" + freePort();
-            String peer = "http://127.0.0.1:" + freePort();
+            // Only this class uses the address, and the kernel assigns no port of this range.
+            String client = "http://127.0.0.64:12379";
+            String peer = "http://127.0.0.64:12380";
             Process process = new ProcessBuilder(
                             "etcd",
                             "--data-dir=" + data,
@@ -230,12 +229,6 @@ class FromAndToK3sTest {
                                     .exitCode()
                             == 0);
             return etcd;
-        }
-
-        private static int freePort() throws IOException {
-            try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
-            }
         }
 
         String run(String... arguments) {

@@ -76,9 +76,7 @@ class MonitoringFilesTest {
     }
 
     private static String promtool(Path file, String... arguments) {
-        assumeTrue(
-                Files.isExecutable(Path.of("/usr/bin/promtool")),
-                "promtool is not installed (apt-get install prometheus)");
+        assumeTrue(Shell.has("promtool"), "promtool is not installed (./check --full provides it)");
         List<String> command = Stream.of(List.of("promtool"), List.of(arguments), List.of(file.toString()))
                 .flatMap(List::stream)
                 .toList();
