@@ -60,12 +60,22 @@ final class GuestSite extends ScriptedCluster {
     }
 
     void addAgent(String host) {
-        add(host, "agent --token secret --server " + lab.url("h1"));
+        addAgent(host, "true");
+    }
+
+    /** @param preparation a script that runs in the guest before the agent's first start */
+    void addAgent(String host, String preparation) {
+        add(host, "agent --token secret --server " + lab.url("h1"), preparation);
     }
 
     void add(String host, String command) {
+        add(host, command, "true");
+    }
+
+    private void add(String host, String command, String preparation) {
         commands.put(host, command);
         boot(host);
+        on(host, preparation);
         // A guest has one slow CPU, so its JVM omits the optimizing compiler.
         on(host, """
                 mkdir -p %1$s/agent/images; ln -s %2$s %1$s/agent/images/
