@@ -24,13 +24,16 @@ final class CheckScriptTest extends ScriptFixture {
         copyDev();
         copyLongSuites();
         copy("check");
+        copy("dist/download");
         copy("tests/check/maven");
         program("tests/lab/prepare", PREPARED);
         program("dist/images/build", "");
         program("tests/lab/rootfs", "");
         maven("report base/low io.kvorum.low.LowTest");
         write("tests/check/allowed-skips", "# a comment\n\nneeds Go\n");
-        write("tests/check/suites", "suite first\ncovers :mid\nsample 1 first\nsuite second\ncovers :other\nsample 1 second\n");
+        write(
+                "tests/check/suites",
+                "suite first\ncovers :mid\nsample 1 first\nsuite second\ncovers :other\nsample 1 second\n");
         write(".gitignore", "runs\ntarget\n.cache\n");
         write(
                 "pom.xml",
@@ -132,7 +135,8 @@ final class CheckScriptTest extends ScriptFixture {
         commit();
         write("base/low/src/main/java/New.java", "");
 
-        assertThat(run("./check --changed").expectSuccess()).contains("this change needs, first: ./dev all --changed\n");
+        assertThat(run("./check --changed").expectSuccess())
+                .contains("this change needs, first: ./dev all --changed\n");
         assertThat(runs())
                 .singleElement()
                 .asString()

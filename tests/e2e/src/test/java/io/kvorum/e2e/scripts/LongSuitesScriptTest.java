@@ -174,7 +174,9 @@ final class LongSuitesScriptTest extends ScriptFixture {
 
     @Test
     void onlyOneSuiteAtATimeUsesTheReleaseDirectory() throws IOException {
-        write("tests/check/suites", "suite vm\nrelease 1 vm\nsuite manual\nrelease 1 pages\nsuite good\nrelease 1 good\n");
+        write(
+                "tests/check/suites",
+                "suite vm\nrelease 1 vm\nsuite manual\nrelease 1 pages\nsuite good\nrelease 1 good\n");
         program("dev", "echo $1 >>runs; [ $1 != vm ] || ! tests/check/all manual good");
 
         assertThat(run("tests/check/all").expectSuccess()).contains("manual: omitted, because a suite of another");
@@ -183,9 +185,7 @@ final class LongSuitesScriptTest extends ScriptFixture {
 
     @Test
     void aConcurrentRunOfOtherSourcesIsRejected() throws IOException {
-        program(
-                "dev",
-                "echo \"$*\" >>runs; [ $1 != good ] || { touch new-file; ! tests/check/all bad; }");
+        program("dev", "echo \"$*\" >>runs; [ $1 != good ] || { touch new-file; ! tests/check/all bad; }");
 
         assertThat(run("tests/check/all good").expectSuccess()).contains("has built other sources");
         assertThat(runs()).containsExactly("build", "good 1");

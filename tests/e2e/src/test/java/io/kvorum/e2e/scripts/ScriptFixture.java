@@ -22,7 +22,11 @@ abstract class ScriptFixture {
     void copy(String name) throws IOException {
         Path copy = root.resolve(name);
         Files.createDirectories(copy.getParent());
-        Files.copy(Lab.repository().resolve(name), copy, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(
+                Lab.repository().resolve(name),
+                copy,
+                StandardCopyOption.COPY_ATTRIBUTES,
+                StandardCopyOption.REPLACE_EXISTING);
     }
 
     void copyDev() throws IOException {

@@ -76,7 +76,9 @@ final class SuiteTableTest {
                 """;
 
         Shell.Outcome outcome = new Shell()
-                .run(Duration.ofMinutes(1), List.of("bash", "-c", script, Lab.repository().toString()));
+                .run(
+                        Duration.ofMinutes(1),
+                        List.of("bash", "-c", script, Lab.repository().toString()));
 
         outcome.expectSuccess();
         assertThat(outcome.err()).isEmpty();

@@ -27,7 +27,7 @@ class SiteSoak {
     private static final Duration LENGTH = Duration.ofMinutes(Integer.getInteger("site.minutes", 60));
     private static final long SEED = Long.getLong("site.seed", new Random().nextInt(Integer.MAX_VALUE));
     private static final Pattern ONLY = Pattern.compile(System.getProperty("site.only", ""), Pattern.CASE_INSENSITIVE);
-    private static final boolean IS_HARDENED = 
+    private static final boolean IS_HARDENED =
             Boolean.getBoolean("site.hardened") || (Boolean.getBoolean("site.alternate") && SEED % 2 == 1);
     private static final Duration NOTIFIABLE = Duration.ofSeconds(90);
     private static final Duration NOTIFICATION_LIMIT = Duration.ofMinutes(2);
