@@ -18,6 +18,8 @@ final class CommandsTestedElsewhere {
                 "./check --changed [BASE]",
                 "./check --full",
                 "./dev all",
+                "./dev all --changed [BASE]",
+                "./dev all --nightly",
                 "./dev arm64",
                 "./dev bench ha",
                 "./dev build",
