@@ -96,6 +96,9 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <lint.javac>-Xlint:all,-path,-processing,-serial,-classfile,-exports,-requires-automatic,-this-escape</lint.javac>
+    <!-- Comma-separated paths below src/*/java. ./check selects the files that differ from the previous release. -->
+    <lint.files>**/*.java</lint.files>
     <!-- The one that netty-bom names. -->
     <tcnative.version>2.0.81.Final</tcnative.version>
     <protoc.version>4.35.1</protoc.version>
@@ -866,14 +869,14 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <compilerArgs>
-                <arg>-Xlint:all,-path,-processing,-serial,-classfile,-exports,-requires-automatic,-this-escape</arg>
+                <arg>${lint.javac}</arg>
                 <arg>-Werror</arg>
                 <!-- From .mvn. If it is not compiled, javac runs without it and takes twice as long. -->
                 <arg>-XDprocloader=SharedPluginLoader</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne @${maven.multiModuleProjectDirectory}/.mvn/errorprone.options -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableAllChecks -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -893,13 +896,35 @@
                 <id>default-testCompile</id>
                 <configuration>
                   <compilerArgs>
-                    <arg>-Xlint:all,-path,-processing,-serial,-classfile,-exports,-requires-automatic,-this-escape</arg>
+                    <arg>${lint.javac}</arg>
+                    <arg>-Werror</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <!-- Error Prone takes three times as long as the compilation, so it has its own pass over the files in lint.files. -->
+              <execution>
+                <id>error-prone</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>testCompile</goal>
+                </goals>
+                <configuration>
+                  <compileSourceRoots>
+                    <root>${project.build.sourceDirectory}</root>
+                    <root>${project.build.testSourceDirectory}</root>
+                  </compileSourceRoots>
+                  <testIncludes>${lint.files}</testIncludes>
+                  <outputDirectory>${project.build.directory}/linted</outputDirectory>
+                  <!-- Only the files that are newer than their classes in that directory. -->
+                  <useIncrementalCompilation>false</useIncrementalCompilation>
+                  <implicit>none</implicit>
+                  <compilerArgs>
                     <arg>-Werror</arg>
                     <arg>-XDprocloader=SharedPluginLoader</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne @${maven.multiModuleProjectDirectory}/.mvn/errorprone.options -Xep:NullAway:OFF</arg>
+                    <arg>-Xplugin:ErrorProne @${maven.multiModuleProjectDirectory}/.mvn/errorprone.options</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

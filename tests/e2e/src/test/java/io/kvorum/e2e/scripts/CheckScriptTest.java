@@ -144,6 +144,24 @@ final class CheckScriptTest extends ScriptFixture {
     }
 
     @Test
+    void errorProneChecksTheFilesThatDifferFromThePreviousReleaseOrElseAll() throws IOException {
+        write("base/low/src/main/java/low/Old.java", "");
+        commit();
+        run("./check").expectSuccess();
+        assertThat(runs().getLast()).contains("-Dlint.files=**/*.java ");
+
+        run("mkdir tests/upgrade && git rev-parse HEAD >tests/upgrade/release").expectSuccess();
+        write("base/low/src/main/java/low/New.java", "");
+        commit();
+        write("app/top/src/test/java/top/NewTest.java", "");
+        run("./check").expectSuccess();
+        assertThat(runs().getLast()).contains("-Dlint.files=low/New.java,top/NewTest.java ");
+
+        run("echo '<errorprone.version>3' >>pom.xml && ./check").expectSuccess();
+        assertThat(runs().getLast()).contains("-Dlint.files=**/*.java ");
+    }
+
+    @Test
     void anUnknownBaseIsRejected() {
         commit();
 
