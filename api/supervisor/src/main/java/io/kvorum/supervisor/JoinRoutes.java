@@ -1,6 +1,7 @@
 package io.kvorum.supervisor;
 
 import io.kvorum.http.Exchange;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.UrlHost;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.ServerCertificates;
@@ -82,8 +83,9 @@ final class JoinRoutes {
 
     private void config(SupervisorCaller caller, Exchange exchange) throws IOException {
         noteAddress(caller, exchange);
-        Replies.json(
+        ServerJson.respond(
                 exchange,
+                200,
                 parts.settings()
                         .document()
                         .put(AgentTokenDigest.MEMBER, parts.tokens().agentMark()));
@@ -137,6 +139,6 @@ final class JoinRoutes {
                 list.add(UrlHost.of(host) + ":" + port);
             }
         }
-        Replies.json(exchange, list);
+        ServerJson.respond(exchange, 200, list);
     }
 }

@@ -1,6 +1,7 @@
 package io.kvorum.supervisor;
 
 import io.kvorum.http.Exchange;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.supervisor.Route.Access;
 import io.kvorum.supervisor.StoreMembers.JoinRejected;
 import io.kvorum.supervisor.StoreMembers.StoreMember;
@@ -8,9 +9,6 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.util.List;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Serves {@code /db/info}, which lists the etcd members as K3s does, and {@code /db/join}, which adds one. Thread-safe. */
 public final class MemberEndpoints {
@@ -22,61 +20,45 @@ public final class MemberEndpoints {
 
     public List<Route> routes() {
         return List.of(
-                Route.of("/db/info", List.of("GET"), Access.SERVERS, this::info),
+                Route.of(MemberList.PATH, List.of("GET"), Access.SERVERS, this::info),
                 Route.of("/db/join", List.of("POST"), Access.SERVERS, this::join));
     }
 
     private void info(Exchange exchange) throws IOException {
-        Replies.json(exchange, document(members.all()));
+        ServerJson.respond(exchange, 200, document(members.all()));
     }
 
     private void join(Exchange exchange) throws IOException {
-        JsonNode request = body(exchange);
-        String node = request.path("node").asString("");
-        String id = request.path("ID").asString("");
-        if (node.isEmpty() || !id.matches("[0-9a-f]{1,16}")) {
+        MemberList.JoinRequest request = body(exchange);
+        if (request.node().isEmpty() || !request.id().matches("[0-9a-f]{1,16}")) {
             throw new RequestRejected(400, "a joining server must send its node name and its member ID (hexadecimal)");
         }
-        var newcomer = new StoreMember(
-                id,
-                request.path("name").asString(""),
-                strings(request.path("peerURLs")),
-                strings(request.path("clientURLs")),
-                true);
+        var newcomer = new StoreMember(request.id(), request.name(), request.peerUrls(), request.clientUrls(), true);
         try {
-            Replies.json(exchange, document(members.join(node, newcomer)));
+            ServerJson.respond(exchange, 200, document(members.join(request.node(), newcomer)));
         } catch (JoinRejected e) {
             throw new RequestRejected(e.isPermanent() ? 409 : 503, String.valueOf(e.getMessage()));
         }
     }
 
-    private static JsonNode body(Exchange exchange) throws IOException {
+    private static MemberList.JoinRequest body(Exchange exchange) throws IOException {
         try {
-            return JsonMapper.shared().readTree(exchange.body());
+            return ServerJson.read(exchange.body().readAllBytes(), MemberList.JoinRequest.class);
         } catch (JacksonException e) {
             throw new RequestRejected(400, "the body is not JSON: " + e.getOriginalMessage());
         }
     }
 
-    private static List<String> strings(JsonNode array) {
-        return array.valueStream().map(JsonNode::asString).toList();
-    }
-
-    private ObjectNode document(List<StoreMember> all) {
-        ObjectNode document = JsonMapper.shared().createObjectNode();
-        document.put("clusterID", members.clusterId());
-        var list = document.putArray("members");
-        for (StoreMember member : all) {
-            ObjectNode item = list.addObject();
-            // etcd's JSON represents the ID as an unsigned number
-            item.put("ID", new BigInteger(member.id(), 16));
-            item.put("name", member.name());
-            member.peerUrls().forEach(item.putArray("peerURLs")::add);
-            member.clientUrls().forEach(item.putArray("clientURLs")::add);
-            if (member.isLearner()) {
-                item.put("isLearner", true);
-            }
-        }
-        return document;
+    private MemberList document(List<StoreMember> all) {
+        return new MemberList(
+                members.clusterId(),
+                all.stream()
+                        .map(each -> new MemberList.Member(
+                                new BigInteger(each.id(), 16),
+                                each.name(),
+                                each.peerUrls(),
+                                each.clientUrls(),
+                                each.isLearner()))
+                        .toList());
     }
 }

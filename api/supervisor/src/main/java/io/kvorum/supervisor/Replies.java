@@ -1,9 +1,9 @@
 package io.kvorum.supervisor;
 
 import io.kvorum.http.Exchange;
+import io.kvorum.http.client.ServerJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -12,11 +12,7 @@ final class Replies {
     private Replies() {}
 
     static void text(Exchange exchange, String text) throws IOException {
-        exchange.respond(200, "text/plain", bytes(text));
-    }
-
-    static void json(Exchange exchange, JsonNode document) throws IOException {
-        exchange.respond(200, "application/json", bytes(document.toString()));
+        exchange.respond(200, "text/plain", text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Sends the rejection as a Kubernetes Status, which kubectl and K3s agents show as text. */
@@ -33,10 +29,6 @@ final class Replies {
             case 429, 503 -> exchange.responseHeaders().set("Retry-After", "1");
             default -> {}
         }
-        exchange.respond(rejection.status(), "application/json", bytes(status.toString()));
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
+        ServerJson.respond(exchange, rejection.status(), status);
     }
 }

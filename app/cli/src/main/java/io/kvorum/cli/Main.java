@@ -7,6 +7,7 @@ import io.kvorum.cli.snapshot.SnapshotArguments;
 import io.kvorum.cli.snapshot.SnapshotCommand;
 import io.kvorum.cli.status.StatusCommand;
 import io.kvorum.cli.status.VolumeCommand;
+import io.kvorum.http.client.ServerClient;
 import io.kvorum.model.task.Threads;
 import io.kvorum.pki.CertificateAuthority;
 import java.util.ArrayList;
@@ -60,6 +61,7 @@ public final class Main implements Runnable {
     private boolean isVersion;
 
     public static void main(String[] args) {
+        ServerClient.deferDefaultSocketFactory();
         String handedOn = System.getenv(ARGUMENTS);
         System.exit(run(handedOn == null ? args : split(handedOn)));
     }

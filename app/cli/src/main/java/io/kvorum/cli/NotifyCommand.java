@@ -3,16 +3,18 @@ package io.kvorum.cli;
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.model.OperatorError;
 import io.kvorum.notifications.NotificationService;
+import io.kvorum.notifications.NotificationService.TestReport;
+import io.kvorum.notifications.NotificationService.TestResult;
 import io.kvorum.status.StatusClient;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import tools.jackson.databind.JsonNode;
 
 /** {@code notify}: tests the receivers of notifications. */
 @Command(
@@ -53,22 +55,20 @@ final class NotifyCommand implements Runnable {
 
         @Override
         public Integer call() {
-            JsonNode response = new StatusClient(dataDir, server).post(NotificationService.TEST_PATH);
-            JsonNode receivers = response.path("receivers");
+            TestReport report = new StatusClient(dataDir, server).post(NotificationService.TEST_PATH, TestReport.class);
+            List<TestResult> receivers = report.receivers();
             if (receivers.isEmpty()) {
                 throw new OperatorError(
                         "the server has no receivers; set --notify-url or --heartbeat-url, and restart it");
             }
             PrintWriter out = spec.commandLine().getOut();
-            out.println("Site: " + response.path("site").asString(""));
-            for (JsonNode receiver : receivers) {
-                String result = receiver.has("error")
-                        ? "failed: " + receiver.path("error").asString("")
-                        : "delivered";
-                out.println(receiver.path("name").asString("") + ": " + result);
+            out.println("Site: " + report.site());
+            for (TestResult receiver : receivers) {
+                out.println(receiver.name() + ": "
+                        + (receiver.error().isEmpty() ? "delivered" : "failed: " + receiver.error()));
             }
             out.flush();
-            return receivers.valueStream().anyMatch(receiver -> receiver.has("error")) ? 1 : 0;
+            return receivers.stream().allMatch(receiver -> receiver.error().isEmpty()) ? 0 : 1;
         }
     }
 }

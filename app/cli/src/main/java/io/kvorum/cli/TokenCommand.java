@@ -6,7 +6,6 @@ import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.cli.options.OutputFormat;
 import io.kvorum.model.GoDuration;
 import io.kvorum.pki.ServerToken;
-import io.kvorum.server.host.Logging;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Path;
@@ -70,12 +69,6 @@ final class TokenCommand implements Runnable {
         private @Nullable Path kubeconfig;
 
         TokenClient open() {
-            Logging.start(false);
-            return openToRead();
-        }
-
-        /** Opens a client for read requests. These requests use no library that writes log messages. */
-        TokenClient openToRead() {
             Path serverDirectory = dataDir.resolve("server");
             return kubeconfig == null
                     ? new TokenClient(serverDirectory, server)
@@ -127,9 +120,8 @@ final class TokenCommand implements Runnable {
         @Override
         public Integer call() {
             Duration life = ttl.equals("0") ? Duration.ZERO : GoDuration.parse(ttl);
-            try (TokenClient admin = where.open()) {
-                spec.commandLine().getOut().println(admin.create(token, description, usages, groups, life));
-            }
+            TokenClient admin = where.open();
+            spec.commandLine().getOut().println(admin.create(token, description, usages, groups, life));
             return 0;
         }
     }
@@ -148,15 +140,12 @@ final class TokenCommand implements Runnable {
 
         @Override
         public Integer call() {
-            try (TokenClient admin = where.open()) {
-                for (String token : tokens) {
-                    admin.delete(token);
-                    spec.commandLine()
-                            .getOut()
-                            .printf(
-                                    "bootstrap token \"%s\" deleted%n",
-                                    token.substring(0, Math.min(6, token.length())));
-                }
+            TokenClient admin = where.open();
+            for (String token : tokens) {
+                admin.delete(token);
+                spec.commandLine()
+                        .getOut()
+                        .printf("bootstrap token \"%s\" deleted%n", token.substring(0, Math.min(6, token.length())));
             }
             return 0;
         }
@@ -206,24 +195,21 @@ final class TokenCommand implements Runnable {
         @Override
         public Integer call() {
             PrintWriter out = spec.commandLine().getOut();
-            try (TokenClient admin = where.openToRead()) {
-                if (output == Output.json) {
-                    out.println(OutputFormat.JSON.text(document(admin.list())));
-                    return 0;
-                }
-                Instant now = Instant.now();
-                out.printf("%-8s %-12s %-22s %-24s %s%n", "TOKEN", "TTL", "EXPIRES", "USAGES", "DESCRIPTION");
-                for (BootstrapToken token : admin.list()) {
-                    out.printf(
-                            "%-8s %-12s %-22s %-24s %s%n",
-                            token.id(),
-                            left(token.left(now)),
-                            token.expires() == null
-                                    ? "<never>"
-                                    : token.expires().toString(),
-                            String.join(",", token.usages()),
-                            token.description());
-                }
+            TokenClient admin = where.open();
+            if (output == Output.json) {
+                out.println(OutputFormat.JSON.text(document(admin.list())));
+                return 0;
+            }
+            Instant now = Instant.now();
+            out.printf("%-8s %-12s %-22s %-24s %s%n", "TOKEN", "TTL", "EXPIRES", "USAGES", "DESCRIPTION");
+            for (BootstrapToken token : admin.list()) {
+                out.printf(
+                        "%-8s %-12s %-22s %-24s %s%n",
+                        token.id(),
+                        left(token.left(now)),
+                        token.expires() == null ? "<never>" : token.expires().toString(),
+                        String.join(",", token.usages()),
+                        token.description());
             }
             return 0;
         }
@@ -272,21 +258,20 @@ final class TokenCommand implements Runnable {
 
         @Override
         public Integer call() {
-            try (TokenClient admin = where.open()) {
-                String password = newToken == null
-                        ? ServerToken.newPassword()
-                        : ServerToken.parse(newToken).password();
-                String answer = admin.rotate(token == null ? admin.currentToken() : token, password);
-                if (!answer.equals(TokenClient.ROTATED)) {
-                    spec.commandLine().getErr().println(answer);
-                    return 1;
-                }
-                spec.commandLine()
-                        .getOut()
-                        .println(
-                                "Token rotated; the new token is in server/token on every server. Nodes that have already joined "
-                                        + "need no restart.");
+            TokenClient admin = where.open();
+            String password = newToken == null
+                    ? ServerToken.newPassword()
+                    : ServerToken.parse(newToken).password();
+            String answer = admin.rotate(token == null ? admin.currentToken() : token, password);
+            if (!answer.equals(TokenClient.ROTATED)) {
+                spec.commandLine().getErr().println(answer);
+                return 1;
             }
+            spec.commandLine()
+                    .getOut()
+                    .println(
+                            "Token rotated; the new token is in server/token on every server. Nodes that have already joined "
+                                    + "need no restart.");
             return 0;
         }
     }

@@ -7,11 +7,11 @@ import io.kvorum.controlplane.DataDirectoryLock;
 import io.kvorum.controlplane.FailoverProfile;
 import io.kvorum.drbd.NodeVolumes;
 import io.kvorum.http.BindFailed;
+import io.kvorum.http.client.ServerClient;
 import io.kvorum.kubelet.Kubelet;
 import io.kvorum.kubelet.NodeRuntime;
 import io.kvorum.kubelet.containerd.RuntimeNetwork;
 import io.kvorum.membership.ServerListWatcher;
-import io.kvorum.membership.SupervisorClient;
 import io.kvorum.membership.node.ClusterSettings;
 import io.kvorum.membership.node.JoinRejected;
 import io.kvorum.membership.node.JoiningNode;
@@ -52,7 +52,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
@@ -171,13 +170,8 @@ public final class Agent implements AutoCloseable {
 
     private NodeVolumes startVolumes(
             Kubelet kubelet, KubernetesClient client, URI servers, NodeCredentials credentials) {
-        RemoteArbiter arbiter = parts.started(
-                "volume arbiter",
-                new RemoteArbiter(() -> new SupervisorClient(
-                        List.of(servers),
-                        Map.of(),
-                        new ClusterCaTrustManager(credentials.serverAuthorities()),
-                        credentials.kubelet())));
+        var arbiter = new RemoteArbiter(
+                new ServerClient(servers, Trust.forServers(credentials.serverAuthorities(), credentials.kubelet())));
         return parts.started("volume copies", VolumeStartup.onNode(kubelet, client, arbiter));
     }
 
@@ -226,7 +220,7 @@ public final class Agent implements AutoCloseable {
     }
 
     private LoadBalancer balancer(JoiningNode node, List<X509Certificate> authorities) {
-        var check = new PingCheck(new ClusterCaTrustManager(authorities), CHECK_DEADLINE);
+        var check = new PingCheck(Trust.forServers(authorities, null), CHECK_DEADLINE);
         var listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), config.balancerPort());
         LoadBalancer balancer = parts.started(
                 "load balancer",

@@ -7,7 +7,6 @@ import io.kvorum.backups.SnapshotCopies;
 import io.kvorum.kubelet.Kubelet;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.model.UrlHost;
-import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
@@ -61,7 +60,7 @@ record BackupStartup(ServerConfig config, ServerCertificates certificates, Serve
                 api::summaries,
                 () -> Server.client("k3s-backup", api, identity),
                 membership::otherFullServers,
-                () -> Trust.clientContext(new ClusterCaTrustManager(certificates.serverAuthorities()), identity),
+                () -> Trust.forServers(certificates.serverAuthorities(), identity),
                 clock);
         var backups = new Backups(config.backups(), server, metrics);
         if (store instanceof EmbeddedEtcd && snapshots instanceof Snapshots local) {
@@ -81,7 +80,7 @@ record BackupStartup(ServerConfig config, ServerCertificates certificates, Serve
         return kubelet.serveBackups(host -> new VolumeBackups(
                 host,
                 KubeletStartup.bundledPrograms(),
-                () -> Trust.clientContext(new ClusterCaTrustManager(authorities), identity),
+                () -> Trust.forServers(authorities, identity),
                 (job, volume) -> local == null ? Optional.empty() : local.repository(job, volume)));
     }
 }

@@ -6,14 +6,14 @@ import io.kvorum.certificates.ServerNameRecords;
 import io.kvorum.certificates.TokenRotation;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.http.Endpoint;
+import io.kvorum.http.client.ServerClient;
 import io.kvorum.membership.ClusterMembership;
-import io.kvorum.membership.SupervisorClient;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.CertificateReport;
-import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
+import io.kvorum.pki.Trust;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.health.DoctorStartup;
 import io.kvorum.server.store.ServerFiles;
@@ -28,7 +28,6 @@ import java.net.URI;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 
 /** Starts what a witness runs besides its etcd member: the rotation of its certificates and token, and its status. Used by one thread. */
@@ -83,10 +82,8 @@ record Witness(ServerConfig config, ShutdownStack parts, TaskRegistry tasks, Ins
                 config.dataDir(),
                 new EtcdProbe(store, name, membership::servers),
                 tasks,
-                () -> new SupervisorClient(
+                () -> new ServerClient(
                         membership.otherFullServers().stream().map(URI::create).toList(),
-                        Map.of(),
-                        new ClusterCaTrustManager(certificates.serverAuthorities()),
-                        identity));
+                        Trust.forServers(certificates.serverAuthorities(), identity)));
     }
 }

@@ -7,7 +7,8 @@ import io.kvorum.certificates.revocation.RevocationClient;
 import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;
 import io.kvorum.http.Tls;
-import io.kvorum.membership.SupervisorClient;
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerRequest;
 import io.kvorum.membership.node.JoinRejected;
 import io.kvorum.membership.node.JoiningNode;
 import io.kvorum.membership.node.NodeBootstrap;
@@ -52,6 +53,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -310,27 +312,17 @@ class NodeRevocationTest {
         create(DEFAULT + "pods", """
                 {'metadata':{'name':'%1$s','finalizers':['example.com/keep']},'spec':{'nodeName':'%1$s','serviceAccountName':'%1$s',
                  'imagePullSecrets':[{'name':'%1$s'}],'containers':[{'name':'c','image':'i'}]}}""".formatted(node));
-        byte[] request = json("{'spec':{'boundObjectRef':{'apiVersion':'v1','kind':'Pod','name':'" + node + "'}}}")
-                .toString()
-                .getBytes(StandardCharsets.UTF_8);
-        try (var api = new SupervisorClient(
-                List.of(server.url),
-                Map.of(),
-                Trust.in(server.certificates.serverAuthorities()),
-                new ReloadableKeyManager(server.certificates.admin()))) {
-            byte[] response = api.post(
-                    DEFAULT + "serviceaccounts/" + node + "/token",
-                    Map.of("Content-Type", "application/json"),
-                    request,
-                    Duration.ofMinutes(1));
-            return new Client(
-                    client(null).http(),
-                    "Bearer "
-                            + JsonMapper.shared()
-                                    .readTree(response)
-                                    .at("/status/token")
-                                    .asString());
-        }
+        JsonNode request = json("{'spec':{'boundObjectRef':{'apiVersion':'v1','kind':'Pod','name':'" + node + "'}}}");
+        var api = new ServerClient(
+                server.url,
+                Trust.clientContext(
+                        server.certificates.serverAuthorities(),
+                        new ReloadableKeyManager(server.certificates.admin())));
+        JsonNode response = api.send(ServerRequest.post(DEFAULT + "serviceaccounts/" + node + "/token", request)
+                        .within(Duration.ofMinutes(1)))
+                .read(JsonNode.class);
+        return new Client(
+                client(null).http(), "Bearer " + response.at("/status/token").asString());
     }
 
     private static void grant(String account, String rule) throws IOException {

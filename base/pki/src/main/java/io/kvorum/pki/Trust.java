@@ -1,5 +1,6 @@
 package io.kvorum.pki;
 
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
@@ -41,6 +42,17 @@ public final class Trust {
         } catch (GeneralSecurityException e) {
             throw new PkiException("cannot set up TLS", e);
         }
+    }
+
+    /** Returns a client TLS context that trusts the cluster's API servers at any address. */
+    public static SSLContext forServers(List<X509Certificate> authorities, @Nullable KeyManager identity) {
+        return clientContext(new ClusterCaTrustManager(authorities), identity);
+    }
+
+    /** Like {@link #forServers}, with the CA and the administrator's certificate in a local server's {@code tls} directory. */
+    public static SSLContext forLocalAdmin(Path directory) {
+        var admin = new ReloadableKeyManager(Identity.localAdmin(directory));
+        return forServers(Pem.certificates(directory.resolve("server-ca.crt")), admin);
     }
 
     /** Returns true if a certificate names this issuer and bears its signature. */

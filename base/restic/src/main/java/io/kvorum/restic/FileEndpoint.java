@@ -2,15 +2,14 @@ package io.kvorum.restic;
 
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.EnvironmentFailed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Serves {@link RepositoryFiles} to a {@link RemoteFiles} that the caller has authorized. Thread-safe. */
 public record FileEndpoint(RepositoryFiles files) implements Endpoint {
@@ -36,9 +35,9 @@ public record FileEndpoint(RepositoryFiles files) implements Endpoint {
 
     private void serve(Exchange exchange, String name) throws IOException {
         switch (exchange.query().first("operation").orElse("")) {
-            case "size" -> ServerCall.respond(exchange, files.size(name).orElse(-1));
-            case "list" -> ServerCall.respond(exchange, files.list(name));
-            case "directories" -> ServerCall.respond(exchange, files.directories(name));
+            case "size" -> ServerJson.respond(exchange, 200, files.size(name).orElse(-1));
+            case "list" -> ServerJson.respond(exchange, 200, files.list(name));
+            case "directories" -> ServerJson.respond(exchange, 200, files.directories(name));
             case "read" ->
                 files.read(
                         name,
@@ -46,11 +45,11 @@ public record FileEndpoint(RepositoryFiles files) implements Endpoint {
                         sink(exchange));
             case "write" -> {
                 receive(exchange, files, name);
-                ServerCall.respond(exchange, true);
+                ServerJson.respond(exchange, 200, true);
             }
             case "delete" -> {
                 files.delete(name);
-                ServerCall.respond(exchange, true);
+                ServerJson.respond(exchange, 200, true);
             }
             default -> throw new BackupFailed("unknown file operation");
         }
@@ -91,9 +90,6 @@ public record FileEndpoint(RepositoryFiles files) implements Endpoint {
         if (exchange.isCommitted()) {
             throw new IOException(failure);
         }
-        exchange.respond(
-                status,
-                "application/json",
-                JsonMapper.shared().writeValueAsBytes(Map.of("message", BackupFailed.describe(failure))));
+        ServerJson.respondWithText(exchange, status, BackupFailed.describe(failure));
     }
 }

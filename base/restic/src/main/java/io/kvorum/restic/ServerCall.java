@@ -1,29 +1,24 @@
 package io.kvorum.restic;
 
-import io.kvorum.http.CliConnection;
-import io.kvorum.http.Exchange;
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerJson;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerRequestFailed;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.Proxy;
-import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLSocketFactory;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Requests to one backup route of a server. A rejection is a {@link BackupFailed}. Thread-safe.
  *
- * @param url the route with at least one query parameter
- * @param sockets one instance for many calls, because connections are reused only with the same instance
+ * @param path the route with at least one query parameter
  */
-public record ServerCall(String url, SSLSocketFactory sockets) {
+public record ServerCall(ServerClient server, String path) {
     /** Not 404, with which an earlier release responds to all these routes. */
     static final int NO_FILE = 410;
 
@@ -32,80 +27,56 @@ public record ServerCall(String url, SSLSocketFactory sockets) {
     /** The response to an upload waits for the bandwidth limit. */
     private static final Duration UPLOAD_LIMIT = Duration.ofMinutes(30);
 
-    private static final int MAX_JSON_BYTES = 16 << 20;
-
     public ServerCall with(String parameter, Object value) {
         return new ServerCall(
-                url + "&" + parameter + "=" + URLEncoder.encode(value.toString(), StandardCharsets.UTF_8), sockets);
+                server, path + "&" + parameter + "=" + URLEncoder.encode(value.toString(), StandardCharsets.UTF_8));
     }
 
     public <T> T get(Class<T> type) throws IOException {
-        try (InputStream body = response(open(RESPONSE_LIMIT))) {
-            return JsonMapper.shared().readValue(body.readNBytes(MAX_JSON_BYTES), type);
-        } catch (JacksonException e) {
-            throw new IOException("the server's response is incomplete", e);
+        try {
+            return server.send(ServerRequest.get(path)
+                            .within(RESPONSE_LIMIT)
+                            .connectingWithin(CONNECT_LIMIT, RESPONSE_LIMIT))
+                    .read(type);
+        } catch (ServerRequestFailed e) {
+            throw translate(e);
         }
     }
 
     public void put(Object document) throws IOException {
-        byte[] bytes = JsonMapper.shared().writeValueAsBytes(document);
+        byte[] bytes = ServerJson.write(document);
         upload(bytes.length, new ByteArrayInputStream(bytes));
     }
 
-    /** Sends the response that {@link #get} reads. */
-    public static void respond(Exchange exchange, Object document) throws IOException {
-        exchange.respond(200, "application/json", JsonMapper.shared().writeValueAsBytes(document));
-    }
-
     public void download(RepositoryFiles.Sink sink) throws IOException {
-        HttpsURLConnection connection = open(RESPONSE_LIMIT);
-        try (InputStream body = response(connection)) {
-            sink.accept(connection.getContentLengthLong(), body);
-        }
+        transfer(ServerRequest.get(path).within(RESPONSE_LIMIT), sink);
     }
 
     void upload(long length, InputStream content) throws IOException {
-        HttpsURLConnection connection = open(UPLOAD_LIMIT);
-        connection.setRequestMethod("PUT");
-        connection.setDoOutput(true);
-        connection.setFixedLengthStreamingMode(length);
-        try (OutputStream out = connection.getOutputStream()) {
-            RepositoryFiles.copy(content, out, length);
-        }
-        try (InputStream body = response(connection)) {
-            body.transferTo(OutputStream.nullOutputStream());
+        transfer(
+                ServerRequest.upload(path, length, out -> RepositoryFiles.copy(content, out, length))
+                        .within(UPLOAD_LIMIT),
+                (_, body) -> body.transferTo(OutputStream.nullOutputStream()));
+    }
+
+    private void transfer(ServerRequest request, RepositoryFiles.Sink sink) throws IOException {
+        try {
+            server.stream(request, (length, body) -> {
+                sink.accept(length, body);
+                return true;
+            });
+        } catch (ServerRequestFailed e) {
+            throw translate(e);
         }
     }
 
-    private HttpsURLConnection open(Duration limit) throws IOException {
-        var connection = (HttpsURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
-        connection.setSSLSocketFactory(sockets);
-        connection.setInstanceFollowRedirects(false);
-        connection.setConnectTimeout((int) CONNECT_LIMIT.toMillis());
-        connection.setReadTimeout((int) limit.toMillis());
-        return connection;
-    }
-
-    private static InputStream response(HttpsURLConnection connection) throws IOException {
-        int status = connection.getResponseCode();
-        if (status == 200) {
-            return connection.getInputStream();
+    private static IOException translate(ServerRequestFailed failure) {
+        if (failure.status() == NO_FILE) {
+            return new NoSuchFileException(failure.reason());
         }
-        String message;
-        try (InputStream body = CliConnection.answer(connection)) {
-            message = JsonMapper.shared()
-                    .readTree(body.readNBytes(8192))
-                    .path("message")
-                    .asString("status " + status);
-        } catch (JacksonException _) {
-            message = "status " + status;
+        if (failure.isPermanent()) {
+            throw new BackupFailed(failure.reason());
         }
-        if (status == NO_FILE) {
-            throw new NoSuchFileException(message);
-        }
-        if (status >= 500 || status == 429) {
-            throw new IOException(message);
-        }
-        throw new BackupFailed(message);
+        return new IOException(failure.reason(), failure);
     }
 }

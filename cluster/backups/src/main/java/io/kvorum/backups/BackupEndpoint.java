@@ -10,6 +10,7 @@ import io.kvorum.backups.state.ClusterLock;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.supervisor.RequestRejected;
@@ -17,9 +18,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -31,13 +33,13 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
 
     @Override
     public void handle(Exchange exchange) throws IOException {
-        JsonNode request;
+        BackupRequest request;
         try {
-            request = JsonMapper.shared().readTree(exchange.body());
-        } catch (JacksonException _) {
-            throw new RequestRejected(400, "the body is not JSON");
+            request = ServerJson.read(exchange.body().readAllBytes(), BackupRequest.class);
+        } catch (JacksonException e) {
+            throw new RequestRejected(400, "the request is invalid: " + e.getOriginalMessage());
         }
-        List<BackupTarget> targets = targets(request.path("target").asString(""));
+        List<BackupTarget> targets = targets(request.target());
         exchange.responseHeaders().set("Content-Type", "application/x-ndjson");
         try (OutputStream out = exchange.respond(200)) {
             var lines = new ProgressLines(out);
@@ -64,14 +66,14 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
         return targets;
     }
 
-    private ObjectNode run(JsonNode request, List<BackupTarget> targets, Consumer<String> progress)
+    private ObjectNode run(BackupRequest request, List<BackupTarget> targets, Consumer<String> progress)
             throws IOException, InterruptedException {
-        String name = request.path("name").asString("");
+        String name = request.name();
         if (!name.matches("([A-Za-z0-9][\\w.-]{0,150})?")) {
             throw new BackupFailed("a name must consist of letters, digits, \"-\", \"_\" and \".\"");
         }
-        boolean isDryRun = request.path("dryRun").asBoolean(false);
-        return switch (request.path("operation").asString("")) {
+        boolean isDryRun = request.dryRun();
+        return switch (request.operation()) {
             case "list" -> onEach(targets, name, progress, each -> each.list(name));
             case "save" -> {
                 String full = "%.100s-%d"
@@ -92,12 +94,14 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
                                 progress,
                                 each -> each.prune(
                                         name,
-                                        request.path("retention")
-                                                .asInt(context.settings().retention()),
+                                        Objects.requireNonNullElse(
+                                                request.retention(),
+                                                context.settings().retention()),
                                         isDryRun)));
             case "restore" ->
                 restore(
-                        JsonMapper.shared().treeToValue(request.path("order"), RestoreOrder.class),
+                        Optional.ofNullable(request.order())
+                                .orElseThrow(() -> new BackupFailed("the request names no volume")),
                         targets,
                         isDryRun,
                         progress);

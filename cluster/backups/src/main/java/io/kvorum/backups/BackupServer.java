@@ -1,6 +1,7 @@
 package io.kvorum.backups;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.http.client.ServerClient;
 import io.kvorum.restic.ServerCall;
 import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshots.SnapshotSettings;
@@ -8,6 +9,7 @@ import io.kvorum.status.workload.ObjectSource;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.ClusterApi;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -48,7 +50,7 @@ public record BackupServer(
 
     List<ServerCall> callsToOthers(String path) {
         return otherServers.get().stream()
-                .map(server -> new ServerCall(server + path, tls.get().getSocketFactory()))
+                .map(server -> new ServerCall(new ServerClient(URI.create(server), tls.get()), path))
                 .toList();
     }
 

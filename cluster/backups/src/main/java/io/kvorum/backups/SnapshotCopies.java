@@ -3,6 +3,7 @@ package io.kvorum.backups;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
 import io.kvorum.http.Exchange;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.DiskCalls;
@@ -152,8 +153,9 @@ public final class SnapshotCopies implements ServerComponent {
         }
         Optional<String> name = exchange.query().first("name");
         if (name.isEmpty()) {
-            ServerCall.respond(
+            ServerJson.respond(
                     exchange,
+                    200,
                     newest.map(held -> new Offer(held.snapshot().name().text(), held.revision()))
                             .orElse(new Offer("", 0)));
             return;

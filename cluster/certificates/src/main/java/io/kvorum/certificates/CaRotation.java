@@ -2,6 +2,7 @@ package io.kvorum.certificates;
 
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
@@ -79,15 +80,15 @@ public final class CaRotation implements Endpoint, AutoCloseable {
             JsonNode given = JsonMapper.shared().readTree(body);
             Optional<String> problem = problem(given, isForced);
             if (problem.isPresent()) {
-                answer(exchange, 400, problem.get());
+                ServerJson.respondWithText(exchange, 400, problem.get());
                 return;
             }
             put(given);
-            answer(exchange, 200, "saved the CA certificates to the datastore");
+            ServerJson.respondWithText(exchange, 200, "saved the CA certificates to the datastore");
         } catch (JacksonException e) {
-            answer(exchange, 400, "the body is not JSON");
+            ServerJson.respondWithText(exchange, 400, "the body is not JSON");
         } catch (StoreException e) {
-            answer(exchange, 503, "failed to save the CA certificates: " + e.getMessage());
+            ServerJson.respondWithText(exchange, 503, "failed to save the CA certificates: " + e.getMessage());
         }
     }
 
@@ -200,12 +201,6 @@ public final class CaRotation implements Endpoint, AutoCloseable {
             LOG.atWarn().log("the cluster has new CA certificates; restart this server to apply them");
         }
         lookedAt = found.getFirst().modified().value();
-    }
-
-    private static void answer(Exchange exchange, int status, String text) throws IOException {
-        String json =
-                JsonMapper.shared().createObjectNode().put("message", text).toString();
-        exchange.respond(status, "application/json", json.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override

@@ -1,12 +1,12 @@
 package io.kvorum.certificates;
 
-import io.kvorum.membership.SupervisorClient;
-import io.kvorum.membership.SupervisorRejected;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.membership.TrustedCluster;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
-import io.kvorum.pki.ServerToken;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -115,17 +115,13 @@ public final class CaRotationClient {
     }
 
     private void send(ObjectNode document, boolean isForced) {
-        try (SupervisorClient supervisor = SupervisorClient.connect(server, token())) {
-            supervisor.put(
-                    CaRotation.PATH + (isForced ? "?force=true" : ""),
-                    document.toString().getBytes(StandardCharsets.UTF_8),
-                    LIMIT);
-        } catch (IOException | SupervisorRejected e) {
+        try {
+            TrustedCluster.find(server, TokenFiles.require(serverDirectory))
+                    .client()
+                    .send(ServerRequest.put(CaRotation.PATH + (isForced ? "?force=true" : ""), document)
+                            .within(LIMIT));
+        } catch (ServerRequestFailed e) {
             throw new OperatorError("failed to rotate the CA certificates: " + e.getMessage(), e);
         }
-    }
-
-    private ServerToken token() {
-        return TokenFiles.require(serverDirectory);
     }
 }

@@ -115,7 +115,7 @@ public final class Certificates implements ServerComponent, ServingNames {
     @Override
     public List<Route> routes() {
         return List.of(
-                Route.of("/v1-k3s/token", List.of(), Access.SERVERS, token),
+                Route.of(TokenRotation.PATH, List.of(), Access.SERVERS, token),
                 Route.of(CaRotation.PATH, List.of("PUT"), Access.SERVERS, authorities));
     }
 

@@ -1,17 +1,13 @@
 package io.kvorum.certificates;
 
-import io.fabric8.kubernetes.api.model.Secret;
-import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.Config;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.kvorum.client.Clients;
-import io.kvorum.client.TlsMaterial;
-import io.kvorum.http.CliConnection;
-import io.kvorum.membership.SupervisorClient;
-import io.kvorum.membership.SupervisorRejected;
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerJson;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.membership.TrustedCluster;
 import io.kvorum.model.OperatorError;
-import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
@@ -20,10 +16,9 @@ import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.pki.Trust;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,36 +33,36 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
-/** Creates, lists and deletes bootstrap tokens through the local server's API, and rotates the server token. Not thread-safe. */
-public final class TokenClient implements AutoCloseable {
+/** Creates, lists and deletes bootstrap tokens through the local server's API, and rotates the server token. Thread-safe. */
+public final class TokenClient {
     /** The server's response when all servers have the new token. */
     public static final String ROTATED = "rotated";
 
-    private static final String NAMESPACE = "kube-system";
+    private static final String SECRETS = "/api/v1/namespaces/kube-system/secrets";
     private static final String PREFIX = "bootstrap-token-";
     private static final String TYPE = "bootstrap.kubernetes.io/token";
     private static final String USAGE = "usage-bootstrap-";
     private static final String LETTERS = "abcdefghijklmnopqrstuvwxyz0123456789";
     private static final Pattern FORMAT = Pattern.compile("([a-z0-9]{6})\\.([a-z0-9]{16})");
-    private static final String SECRETS_OF_TOKENS =
-            "/api/v1/namespaces/kube-system/secrets?fieldSelector=type%3Dbootstrap.kubernetes.io%2Ftoken";
+
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
     private static final Duration ROTATION_LIMIT = Duration.ofSeconds(60);
 
     private final Path serverDirectory;
     private final URI server;
-    private final ReloadableKeyManager user;
-    private final X509ExtendedTrustManager trust;
-    /** The API client, created only for writes, because loading it would make read-only commands several times slower. */
-    private @Nullable KubernetesClient client;
+    private final ServerClient client;
     /** The server CA in PEM, whose hash is in the tokens. */
     private final String authority;
+
+    record NewSecret(
+            String apiVersion,
+            String kind,
+            Map<String, String> metadata,
+            String type,
+            Map<String, String> stringData) {}
 
     /**
      * @param serverDirectory {@code <data-dir>/server} of a local server
@@ -77,10 +72,8 @@ public final class TokenClient implements AutoCloseable {
         this.serverDirectory = serverDirectory;
         this.server = server;
         Path directory = serverDirectory.resolve("tls");
-        Identity admin = Identity.localAdmin(directory);
+        this.client = new ServerClient(server, Trust.forLocalAdmin(directory));
         this.authority = read(directory.resolve("server-ca.crt"));
-        this.trust = new ClusterCaTrustManager(Pem.certificatesIn(authority));
-        this.user = new ReloadableKeyManager(admin);
     }
 
     /**
@@ -95,11 +88,11 @@ public final class TokenClient implements AutoCloseable {
             config = Config.fromKubeconfig(kubeconfig.toFile());
             this.server = URI.create(config.getMasterUrl());
             this.authority = pem(config.getCaCertData(), config.getCaCertFile());
-            this.user = new ReloadableKeyManager(new Identity(
+            var user = new ReloadableKeyManager(new Identity(
                     Pem.keyPairIn(pem(config.getClientKeyData(), config.getClientKeyFile()))
                             .getPrivate(),
                     Pem.certificatesIn(pem(config.getClientCertData(), config.getClientCertFile()))));
-            this.trust = Trust.in(Pem.certificatesIn(authority));
+            this.client = new ServerClient(server, Trust.clientContext(Pem.certificatesIn(authority), user));
         } catch (IOException | IllegalArgumentException | PkiException | KubernetesClientException e) {
             throw new OperatorError(
                     ("cannot use %s (%s); specify a kubeconfig with a server and a client certificate, or run on a "
@@ -107,13 +100,6 @@ public final class TokenClient implements AutoCloseable {
                             .formatted(kubeconfig, e.getMessage()),
                     e);
         }
-    }
-
-    private KubernetesClient client() {
-        KubernetesClient made =
-                client == null ? Clients.overTls("k3s", server, TlsMaterial.certificate(trust, user)) : client;
-        client = made;
-        return made;
     }
 
     private static String pem(@Nullable String inBase64, @Nullable String file) throws IOException {
@@ -160,15 +146,8 @@ public final class TokenClient implements AutoCloseable {
                             .truncatedTo(java.time.temporal.ChronoUnit.SECONDS)
                             .toString());
         }
-        Secret secret = new SecretBuilder()
-                .withNewMetadata()
-                .withName(PREFIX + parts.group(1))
-                .withNamespace(NAMESPACE)
-                .endMetadata()
-                .withType(TYPE)
-                .withStringData(data)
-                .build();
-        asking(() -> client().secrets().inNamespace(NAMESPACE).resource(secret).create());
+        Map<String, String> metadata = Map.of("name", PREFIX + parts.group(1));
+        send(ServerRequest.post(SECRETS, new NewSecret("v1", "Secret", metadata, TYPE, data)));
         return new ServerToken(ServerToken.hash(authority), "", token).secureForm();
     }
 
@@ -184,7 +163,8 @@ public final class TokenClient implements AutoCloseable {
     /** Lists the bootstrap tokens, sorted by ID. */
     public List<BootstrapToken> list() {
         List<BootstrapToken> tokens = new ArrayList<>();
-        for (JsonNode secret : read(SECRETS_OF_TOKENS).path("items")) {
+        JsonNode secrets = send(ServerRequest.get(SECRETS + "?fieldSelector=type%3Dbootstrap.kubernetes.io%2Ftoken"));
+        for (JsonNode secret : secrets.path("items")) {
             Map<String, String> data = new TreeMap<>();
             secret.path("data").forEachEntry((name, value) -> data.put(name, decoded(value.asString(""))));
             String expiration = data.getOrDefault("expiration", "");
@@ -205,22 +185,13 @@ public final class TokenClient implements AutoCloseable {
         return tokens;
     }
 
-    /** Sends a GET request to the API. */
-    private JsonNode read(String path) {
+    /** @throws OperatorError caused by a {@link ServerRequestFailed} */
+    private JsonNode send(ServerRequest request) {
+        request.header("Accept", ServerJson.TYPE).within(ANSWER_LIMIT).connectingWithin(ANSWER_LIMIT, ANSWER_LIMIT);
         try {
-            HttpURLConnection connection = CliConnection.to(
-                    server.resolve(path), Trust.clientContext(trust, user), ANSWER_LIMIT, ANSWER_LIMIT);
-            connection.setRequestProperty("Accept", "application/json");
-            int status = connection.getResponseCode();
-            try (InputStream body = CliConnection.answer(connection)) {
-                JsonNode answer = JsonMapper.shared().readTree(body);
-                if (status != HttpURLConnection.HTTP_OK) {
-                    throw new IOException(answer.path("message").asString("status " + status));
-                }
-                return answer;
-            }
-        } catch (IOException | JacksonException e) {
-            throw new OperatorError("no response from %s: %s".formatted(server, e.getMessage()), e);
+            return client.send(request).read(JsonNode.class);
+        } catch (ServerRequestFailed e) {
+            throw new OperatorError("the request to the local server failed: " + e.getMessage(), e);
         }
     }
 
@@ -231,11 +202,12 @@ public final class TokenClient implements AutoCloseable {
     /** @param token its ID, or the full token */
     public void delete(String token) {
         String id = token.length() > 6 ? token.substring(0, 6) : token;
-        var secret = client().secrets().inNamespace(NAMESPACE).withName(PREFIX + id);
-        if (asking(secret::get) == null) {
-            throw new OperatorError("bootstrap token \"%s\" not found".formatted(id));
+        try {
+            send(ServerRequest.delete(SECRETS + "/" + PREFIX + URLEncoder.encode(id, StandardCharsets.UTF_8)));
+        } catch (OperatorError e) {
+            boolean isMissing = e.getCause() instanceof ServerRequestFailed failure && failure.status() == 404;
+            throw isMissing ? new OperatorError("bootstrap token \"%s\" not found".formatted(id), e) : e;
         }
-        asking(secret::delete);
     }
 
     /**
@@ -244,17 +216,16 @@ public final class TokenClient implements AutoCloseable {
      * @return {@link #ROTATED}, or a message that names the servers that were not notified and what to do there
      */
     public String rotate(String oldToken, String newPassword) {
-        byte[] body = JsonMapper.shared()
-                .createObjectNode()
-                .put("newToken", newPassword)
-                .toString()
-                .getBytes(StandardCharsets.UTF_8);
-        try (SupervisorClient supervisor =
-                SupervisorClient.connect(server, ServerToken.parse(oldToken).as("server"))) {
-            byte[] answer =
-                    supervisor.post("/v1-k3s/token", Map.of("Content-Type", "application/json"), body, ROTATION_LIMIT);
-            return JsonMapper.shared().readTree(answer).path("message").asString(ROTATED);
-        } catch (IOException | JacksonException | SupervisorRejected e) {
+        var request = ServerRequest.post(TokenRotation.PATH, new TokenRotation.Request(newPassword, false));
+        try {
+            String message = TrustedCluster.find(
+                            server, ServerToken.parse(oldToken).as("server"))
+                    .client()
+                    .send(request.within(ROTATION_LIMIT))
+                    .read(ServerJson.Message.class)
+                    .message();
+            return message.isEmpty() ? ROTATED : message;
+        } catch (ServerRequestFailed e) {
             throw new OperatorError("failed to rotate the token: " + e.getMessage(), e);
         }
     }
@@ -273,21 +244,6 @@ public final class TokenClient implements AutoCloseable {
             return Files.readString(file);
         } catch (IOException e) {
             throw new OperatorError("cannot read the cluster CA, " + file, e);
-        }
-    }
-
-    private static <T> T asking(java.util.function.Supplier<T> question) {
-        try {
-            return question.get();
-        } catch (KubernetesClientException e) {
-            throw new OperatorError("the request to the local server failed: " + e.getMessage(), e);
-        }
-    }
-
-    @Override
-    public void close() {
-        if (client != null) {
-            client.close();
         }
     }
 }

@@ -1,9 +1,13 @@
 package io.kvorum.certificates;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
-import io.kvorum.membership.SupervisorClient;
-import io.kvorum.membership.SupervisorRejected;
+import io.kvorum.http.client.ServerJson;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.membership.TrustedCluster;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
@@ -23,20 +27,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Holds and rotates the server token. A rotation re-encrypts the bootstrap data in the store and notifies every running server.
  * Thread-safe.
  */
 public final class TokenRotation implements Endpoint {
+    static final String PATH = "/v1-k3s/token";
+
     private static final Logger LOG = LoggerFactory.getLogger(TokenRotation.class);
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
@@ -44,6 +47,16 @@ public final class TokenRotation implements Endpoint {
     private final Store store;
     private final Supplier<List<String>> otherServers;
     private volatile ServerToken token;
+
+    /** @param isPassedOn true if another server has rotated the token already */
+    record Request(
+            String newToken,
+            @JsonInclude(Include.NON_DEFAULT) boolean isPassedOn) {
+        @Override
+        public String toString() {
+            return "token rotation";
+        }
+    }
 
     /** @param otherServers the URLs of the other servers, such as {@code https://10.0.0.2:6443} */
     public TokenRotation(Path serverDirectory, Store store, Supplier<List<String>> otherServers, ServerToken token) {
@@ -59,26 +72,26 @@ public final class TokenRotation implements Endpoint {
 
     @Override
     public void handle(Exchange exchange) throws IOException {
-        JsonNode request;
+        Request request;
         try {
-            request = JsonMapper.shared().readTree(exchange.body());
+            request = ServerJson.read(exchange.body().readAllBytes(), Request.class);
         } catch (JacksonException e) {
-            answer(exchange, 400, "the body is not JSON");
+            ServerJson.respondWithText(exchange, 400, "the body is not JSON");
             return;
         }
-        String wanted = request.path("newToken").asString("");
+        String wanted = request.newToken();
         if (wanted.isEmpty() || wanted.contains(":")) {
-            answer(exchange, 400, "newToken must contain the password of the new token");
+            ServerJson.respondWithText(exchange, 400, "newToken must contain the password of the new token");
             return;
         }
-        if (request.path("isPassedOn").asBoolean(false)) {
+        if (request.isPassedOn()) {
             take(fresh(wanted));
-            answer(exchange, 200, "taken");
+            ServerJson.respondWithText(exchange, 200, "taken");
             return;
         }
         try {
             List<String> untold = rotate(wanted);
-            answer(
+            ServerJson.respondWithText(
                     exchange,
                     200,
                     untold.isEmpty()
@@ -87,7 +100,7 @@ public final class TokenRotation implements Endpoint {
                                             + "to server/token and to any configuration that has the old one, then restart")
                                     .formatted(String.join(", ", untold)));
         } catch (StoreException | IOException e) {
-            answer(exchange, 503, "failed to re-encrypt the bootstrap data: " + e.getMessage());
+            ServerJson.respondWithText(exchange, 503, "failed to re-encrypt the bootstrap data: " + e.getMessage());
         }
     }
 
@@ -138,17 +151,13 @@ public final class TokenRotation implements Endpoint {
     }
 
     private List<String> tellOthers(ServerToken old, ServerToken fresh) {
-        byte[] body = JsonMapper.shared()
-                .createObjectNode()
-                .put("newToken", fresh.password())
-                .put("isPassedOn", true)
-                .toString()
-                .getBytes(StandardCharsets.UTF_8);
+        ServerRequest request =
+                ServerRequest.post(PATH, new Request(fresh.password(), true)).within(LIMIT);
         List<String> untold = new ArrayList<>();
         for (String server : otherServers.get()) {
-            try (SupervisorClient other = SupervisorClient.connect(URI.create(server), old)) {
-                other.post("/v1-k3s/token", Map.of("Content-Type", "application/json"), body, LIMIT);
-            } catch (IOException | SupervisorRejected e) {
+            try {
+                TrustedCluster.find(URI.create(server), old).client().send(request);
+            } catch (ServerRequestFailed e) {
                 LOG.atWarn().addKeyValue("server", server).setCause(e).log("failed to send the new token to a server");
                 untold.add(server);
             }
@@ -163,11 +172,5 @@ public final class TokenRotation implements Endpoint {
         ServerTokenFile.write(serverDirectory, fresh);
         token = fresh;
         LOG.atInfo().log("the server token was rotated");
-    }
-
-    private static void answer(Exchange exchange, int status, String text) throws IOException {
-        String json =
-                JsonMapper.shared().createObjectNode().put("message", text).toString();
-        exchange.respond(status, "application/json", json.getBytes(StandardCharsets.UTF_8));
     }
 }

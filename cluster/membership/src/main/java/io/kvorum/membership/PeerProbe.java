@@ -1,13 +1,12 @@
 package io.kvorum.membership;
 
+import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.pki.ServerToken;
-import java.io.IOException;
+import io.kvorum.supervisor.MemberList;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Checks whether the other servers can replace this server's member, which needs a majority of the voters. It asks each voter for its
@@ -50,11 +49,9 @@ public final class PeerProbe {
                     return result;
                 }
                 notReady.add(reason);
-            } catch (IOException e) {
-                isAnyDown = true;
-                failures.add(e.getMessage());
-            } catch (SupervisorRejected e) {
-                (e.isPassing() ? notReady : failures).add(e.getMessage());
+            } catch (ServerRequestFailed e) {
+                isAnyDown |= !e.isRejection();
+                (e.isRejection() && !e.isPermanent() ? notReady : failures).add(e.getMessage());
             }
         }
         if (!notReady.isEmpty()) {
@@ -64,13 +61,11 @@ public final class PeerProbe {
         return isAnyDown ? new Unreachable(reason) : new Rejected(reason);
     }
 
-    private Result probe(TrustedCluster cluster) throws IOException {
-        JsonNode info = info(cluster);
+    private Result probe(TrustedCluster cluster) throws ServerRequestFailed {
+        MemberList info = cluster.client().get(MemberList.PATH, MemberList.class);
         // A member without a name is still joining, and has no vote yet.
-        List<JsonNode> voters = info.path("members")
-                .valueStream()
-                .filter(member -> !member.path("isLearner").asBoolean(false))
-                .filter(member -> !member.path("name").asString("").isEmpty())
+        List<MemberList.Member> voters = info.members().stream()
+                .filter(member -> !member.isLearner() && !member.name().isEmpty())
                 .toList();
         long running = voters.size() <= 1
                 ? 1
@@ -86,8 +81,7 @@ public final class PeerProbe {
                     settings.critical()));
         }
         boolean isVoter = voters.stream()
-                .anyMatch(voter -> EtcdMemberManager.nodeOf(voter.path("name").asString(""))
-                        .equals(nodeName));
+                .anyMatch(voter -> EtcdMemberManager.nodeOf(voter.name()).equals(nodeName));
         String situation = isVoter && voters.size() == 2
                 ? "a cluster of two servers has no quorum without both. To keep the data of the running one"
                 : "only %d of %d servers are running, which is no quorum. Start the others; if their data is lost too"
@@ -97,21 +91,17 @@ public final class PeerProbe {
                         .formatted(situation, cluster.server()));
     }
 
-    private boolean isRunning(TrustedCluster cluster, JsonNode voter, JsonNode expected) {
-        String host = URI.create(voter.path("peerURLs").path(0).asString("")).getHost();
+    private boolean isRunning(TrustedCluster cluster, MemberList.Member voter, MemberList expected) {
+        String host = voter.peerUrl().getHost();
         try {
             return host != null
-                    && info(cluster.at(URI.create("https://" + host + ":" + apiPort)))
-                            .path("clusterID")
-                            .equals(expected.path("clusterID"));
-        } catch (IOException | SupervisorRejected e) {
+                    && cluster.client()
+                            .at(URI.create("https://" + host + ":" + apiPort))
+                            .get(MemberList.PATH, MemberList.class)
+                            .clusterId()
+                            .equals(expected.clusterId());
+        } catch (ServerRequestFailed e) {
             return false;
-        }
-    }
-
-    private static JsonNode info(TrustedCluster cluster) throws IOException {
-        try (SupervisorClient client = cluster.client()) {
-            return JsonMapper.shared().readTree(client.get("/db/info", Map.of()));
         }
     }
 }

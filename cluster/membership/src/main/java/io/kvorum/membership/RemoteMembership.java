@@ -6,7 +6,13 @@ import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.externaletcd.ExternalEtcd;
 import io.kvorum.files.ChecksummedFile;
 import io.kvorum.http.Exchange;
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerJson;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.model.Bytes;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.pki.Trust;
 import io.kvorum.raft.MemberId;
 import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.RequestRejected;
@@ -100,19 +106,22 @@ public final class RemoteMembership implements ClusterMembership {
     }
 
     private void forward(Exchange exchange) throws IOException {
-        Map<String, String> token = Map.of(
-                "Authorization",
-                exchange.requestHeaders().first("Authorization").orElse(""));
-        try (var client =
-                new SupervisorClient(members().map(this::url).map(URI::create).toList(), token, trust, null)) {
-            exchange.respond(
-                    200,
-                    "application/json",
-                    exchange.method().equals("GET")
-                            ? client.get(exchange.path(), Map.of())
-                            : client.post(
-                                    exchange.path(), Map.of(), exchange.body().readAllBytes(), JOIN_LIMIT));
-        } catch (SupervisorRejected e) {
+        var client = new ServerClient(
+                        members().map(this::url).map(URI::create).toList(), Trust.clientContext(trust, null))
+                .authorizedBy(exchange.requestHeaders().first("Authorization").orElse(""));
+        ServerRequest request = exchange.method().equals("GET")
+                ? ServerRequest.get(exchange.path())
+                : ServerRequest.post(
+                                exchange.path(),
+                                ServerJson.TYPE,
+                                Bytes.wrap(exchange.body().readAllBytes()))
+                        .within(JOIN_LIMIT);
+        try {
+            exchange.respond(200, ServerJson.TYPE, client.send(request).body().toByteArray());
+        } catch (ServerRequestFailed e) {
+            if (!e.isRejection()) {
+                throw e;
+            }
             throw new RequestRejected(e.status(), String.valueOf(e.getMessage()));
         }
     }

@@ -1,5 +1,6 @@
 package io.kvorum.membership;
 
+import io.kvorum.http.client.ServerRequestFailed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -56,9 +57,9 @@ public final class RetryingRequest {
 
     /**
      * @param what describes the request in the log
-     * @throws SupervisorRejected if a server rejected it permanently
+     * @throws ServerRequestFailed if a server rejected it permanently
      */
-    public <T> T send(String what, Request<T> request) throws InterruptedException, Unanswered {
+    public <T> T send(String what, Request<T> request) throws InterruptedException, Unanswered, ServerRequestFailed {
         long begun = System.nanoTime();
         long reached = progress.getAsLong();
         Set<String> logged = new HashSet<>();
@@ -71,12 +72,10 @@ public final class RetryingRequest {
                 }
                 return response;
             } catch (IOException failure) {
-                reason = failure.getMessage() == null ? failure.toString() : failure.getMessage();
-            } catch (SupervisorRejected rejection) {
-                if (!rejection.isPassing()) {
+                if (failure instanceof ServerRequestFailed rejection && rejection.isPermanent()) {
                     throw rejection;
                 }
-                reason = String.valueOf(rejection.getMessage());
+                reason = failure.getMessage() == null ? failure.toString() : failure.getMessage();
             }
             if (logged.size() < MAX_LOGGED_REASONS && logged.add(reason)) {
                 LOG.atWarn()

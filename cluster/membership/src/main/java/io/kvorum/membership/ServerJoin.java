@@ -1,5 +1,9 @@
 package io.kvorum.membership;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
@@ -9,10 +13,10 @@ import io.kvorum.raft.MemberId;
 import io.kvorum.supervisor.AgentTokenDigest;
 import io.kvorum.supervisor.BootstrapFiles;
 import io.kvorum.supervisor.ClusterSettings;
+import io.kvorum.supervisor.MemberList;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,11 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Joins a server to an existing cluster: downloads the bootstrap data, then adds this server's empty store as a member. Used by the
@@ -43,15 +45,20 @@ public final class ServerJoin {
 
     private final TrustedCluster cluster;
     private final long clusterId;
-    private final JsonNode members;
+    private final List<MemberList.Member> members;
+
+    /** The part of {@code /v1-k3s/config} that a joining server must agree with. */
+    record SharedSettings(
+            @JsonProperty(ClusterSettings.CRITICAL) Map<String, String> critical,
+            @JsonProperty(AgentTokenDigest.MEMBER) String agentTokenDigest) {}
 
     /** A check that runs before the join changes the cluster or this server's files. */
     public interface Precondition {
         /** @throws OperatorError if this server must not join */
-        void check(SupervisorClient cluster) throws IOException;
+        void check(ServerClient cluster) throws IOException;
     }
 
-    private ServerJoin(TrustedCluster cluster, long clusterId, JsonNode members) {
+    private ServerJoin(TrustedCluster cluster, long clusterId, List<MemberList.Member> members) {
         this.cluster = cluster;
         this.clusterId = clusterId;
         this.members = members;
@@ -109,38 +116,34 @@ public final class ServerJoin {
 
     private static ServerJoin contactAnyOf(
             JoinSettings settings, Map<URI, ServerToken> tokens, Precondition precondition) throws IOException {
-        List<Exception> failures = new ArrayList<>();
+        List<IOException> failures = new ArrayList<>();
         for (Map.Entry<URI, ServerToken> each : tokens.entrySet()) {
             try {
                 return contact(settings, each.getKey(), each.getValue(), precondition);
-            } catch (IOException | SupervisorRejected e) {
+            } catch (IOException e) {
                 failures.add(e);
             }
         }
         // a server that is down may accept the request later
-        if (failures.stream().allMatch(SupervisorRejected.class::isInstance)) {
-            throw (SupervisorRejected) failures.getFirst();
+        if (failures.stream().allMatch(each -> each instanceof ServerRequestFailed failure && failure.isRejection())) {
+            throw failures.getFirst();
         }
-        throw new IOException(
-                String.join("; ", failures.stream().map(ServerJoin::text).toList()));
-    }
-
-    private static String text(Exception e) {
-        return e.getMessage() == null ? e.toString() : e.getMessage();
+        throw new IOException(failures.stream().map(IOException::getMessage).collect(Collectors.joining("; ")));
     }
 
     private static ServerJoin contact(JoinSettings settings, URI server, ServerToken token, Precondition precondition)
             throws IOException {
         TrustedCluster cluster = TrustedCluster.find(server, token);
-        try (SupervisorClient client = cluster.client()) {
-            rejectOtherSettings(settings, cluster.token(), json(client.get("/v1-k3s/config", Map.of())));
-            precondition.check(client);
-            JsonNode info = json(client.get("/db/info", Map.of()));
-            new BootstrapFiles(settings.directory()).write(client.get("/v1-k3s/server-bootstrap", Map.of()));
-            ServerTokenFile.write(settings.directory(), cluster.token());
-            return new ServerJoin(
-                    cluster, Long.parseUnsignedLong(info.path("clusterID").asString(""), 16), info.path("members"));
-        }
+        ServerClient client = cluster.client();
+        rejectOtherSettings(settings, cluster.token(), client.get("/v1-k3s/config", SharedSettings.class));
+        precondition.check(client);
+        MemberList info = client.get(MemberList.PATH, MemberList.class);
+        new BootstrapFiles(settings.directory())
+                .write(client.send(ServerRequest.get("/v1-k3s/server-bootstrap"))
+                        .body()
+                        .toByteArray());
+        ServerTokenFile.write(settings.directory(), cluster.token());
+        return new ServerJoin(cluster, Long.parseUnsignedLong(info.clusterId(), 16), info.members());
     }
 
     private static ServerToken token(JoinSettings settings) {
@@ -166,15 +169,15 @@ public final class ServerJoin {
         }
     }
 
-    private static void rejectOtherSettings(JoinSettings settings, ServerToken token, JsonNode told) {
-        JsonNode theirs = told.path(ClusterSettings.CRITICAL);
+    private static void rejectOtherSettings(JoinSettings settings, ServerToken token, SharedSettings told) {
+
         List<String> differing = new ArrayList<>();
         if (!settings.critical().equals(JoinSettings.OF_WITNESS) && isOtherAgentToken(settings, token, told)) {
             differing.add("--agent-token in the cluster is "
                     + (settings.agentToken() == null ? "set, but not on this server" : "different from this server's"));
         }
         settings.critical().forEach((flag, ours) -> {
-            String other = theirs.path(flag).asString(ours);
+            String other = told.critical().getOrDefault(flag, ours);
             if (!other.equals(ours)) {
                 differing.add("--%s is \"%s\" in the cluster and \"%s\" here".formatted(flag, other, ours));
             }
@@ -186,8 +189,8 @@ public final class ServerJoin {
         }
     }
 
-    private static boolean isOtherAgentToken(JoinSettings settings, ServerToken token, JsonNode told) {
-        String mark = told.path(AgentTokenDigest.MEMBER).asString("");
+    private static boolean isOtherAgentToken(JoinSettings settings, ServerToken token, SharedSettings told) {
+        String mark = told.agentTokenDigest();
         String ours = settings.agentToken();
         if (mark.isEmpty() || token.isBootstrap()) {
             return false;
@@ -207,9 +210,9 @@ public final class ServerJoin {
 
     /** Returns the peer address at which an earlier attempt added the member; empty if the cluster does not list it. */
     public Optional<InetSocketAddress> addedAt(MemberId id) {
-        return members.valueStream()
-                .filter(member -> member.path("ID").asString("").equals(Long.toUnsignedString(id.value())))
-                .map(member -> URI.create(member.path("peerURLs").path(0).asString("")))
+        return members.stream()
+                .filter(member -> String.valueOf(member.id()).equals(Long.toUnsignedString(id.value())))
+                .map(MemberList.Member::peerUrl)
                 .filter(url -> url.getHost() != null)
                 .map(url -> new InetSocketAddress(url.getHost(), url.getPort()))
                 .findFirst();
@@ -224,11 +227,8 @@ public final class ServerJoin {
      */
     public void takeIn(String node, MemberIdentity member, String peerUrl, String clientUrl, Join join)
             throws InterruptedException {
-        ObjectNode request = JsonMapper.shared().createObjectNode();
-        request.put("node", node).put("ID", member.id().toString()).put("name", member.name());
-        request.putArray("peerURLs").add(peerUrl);
-        request.putArray("clientURLs").add(clientUrl);
-        byte[] body = request.toString().getBytes(StandardCharsets.UTF_8);
+        var body = new MemberList.JoinRequest(
+                node, member.id().toString(), member.name(), List.of(peerUrl), List.of(clientUrl));
         Set<URI> servers = new LinkedHashSet<>();
         servers.add(cluster.server());
         try (join) {
@@ -236,7 +236,7 @@ public final class ServerJoin {
                 servers.addAll(otherServers());
                 return enterByAnyOf(servers, body);
             });
-        } catch (SupervisorRejected e) {
+        } catch (ServerRequestFailed e) {
             throw new OperatorError("cannot join the cluster: " + e.getMessage(), e);
         } catch (RetryingRequest.Unanswered e) {
             throw new OperatorError(
@@ -249,43 +249,39 @@ public final class ServerJoin {
 
     private Set<URI> otherServers() {
         Set<URI> others = new LinkedHashSet<>();
-        try (SupervisorClient client = cluster.client()) {
-            for (JsonNode address : json(client.get("/v1-k3s/apiservers", Map.of()))) {
-                others.add(URI.create("https://" + address.asString()));
+        try {
+            for (String address : cluster.client().get("/v1-k3s/apiservers", String[].class)) {
+                others.add(URI.create("https://" + address));
             }
-        } catch (IOException | SupervisorRejected e) {
+        } catch (IOException e) {
             LOG.atDebug().setCause(e).log("the other servers are not known yet");
         }
         return others;
     }
 
-    private boolean enterByAnyOf(Set<URI> servers, byte[] request) throws IOException {
+    private boolean enterByAnyOf(Set<URI> servers, MemberList.JoinRequest request) throws IOException {
         IOException last = new IOException("no server");
         for (URI each : servers) {
-            try (SupervisorClient server = cluster.at(each).client()) {
-                server.post("/db/join", Map.of("Content-Type", "application/json"), request, ONE_ENTRY_LIMIT);
+            try {
+                cluster.client()
+                        .at(each)
+                        .send(ServerRequest.post("/db/join", request).within(ONE_ENTRY_LIMIT));
                 return true;
-            } catch (IOException e) {
-                last = e;
-            } catch (SupervisorRejected e) {
-                if (!e.isPassing()) {
+            } catch (ServerRequestFailed e) {
+                if (e.isPermanent()) {
                     throw e;
                 }
-                last = new IOException(e.getMessage(), e);
+                last = e;
             }
         }
         throw last;
-    }
-
-    private static JsonNode json(byte[] body) {
-        return JsonMapper.shared().readTree(body);
     }
 
     private static <T> T retrying(Duration limit, String what, RetryingRequest.Request<T> request)
             throws InterruptedException {
         try {
             return RetryingRequest.within(limit).send(what, request);
-        } catch (SupervisorRejected e) {
+        } catch (ServerRequestFailed e) {
             throw new OperatorError("cannot " + what + ": " + e.getMessage(), e);
         } catch (RetryingRequest.Unanswered e) {
             throw new OperatorError(

@@ -1,8 +1,11 @@
 package io.kvorum.notifications;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
 import io.kvorum.http.Exchange;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.Sha256;
 import io.kvorum.model.task.Threads;
 import io.kvorum.pki.ServerCertificates;
@@ -25,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Reports changes of the cluster's health to receivers. Without receivers, it starts nothing and only serves its routes. Thread-safe. */
 public final class NotificationService implements ServerComponent {
@@ -47,6 +48,13 @@ public final class NotificationService implements ServerComponent {
 
     /** This server. {@code port} is its HTTPS port, on which it also reaches the other servers. */
     public record LocalServer(String name, int port, Path dataDirectory, ServerCertificates certificates) {}
+
+    /** The response to {@link #TEST_PATH}. */
+    public record TestReport(String site, List<TestResult> receivers) {}
+
+    /** @param error empty if the receiver accepted the test */
+    public record TestResult(
+            String name, @JsonInclude(Include.NON_EMPTY) String error) {}
 
     public NotificationService(
             NotificationSettings settings, LocalServer server, Supplier<ClusterStatus> status, InstantSource clock) {
@@ -103,37 +111,33 @@ public final class NotificationService implements ServerComponent {
 
     private void exchangeState(Exchange exchange) throws IOException {
         try {
-            coordinator.merge(PeerExchange.read(exchange.body()));
+            coordinator.merge(ServerJson.read(exchange.body().readAllBytes(), PeerState.class));
         } catch (JacksonException _) {
-            respond(exchange, 400, Map.of("message", "invalid notification state"));
+            ServerJson.respondWithText(exchange, 400, "invalid notification state");
             return;
         }
-        respond(exchange, 200, coordinator.state());
+        ServerJson.respond(exchange, 200, coordinator.state());
     }
 
     private void testAll(Exchange exchange) throws IOException {
-        List<CompletableFuture<ObjectNode>> tests = settings.receivers().stream()
+        List<CompletableFuture<TestResult>> tests = settings.receivers().stream()
                 .map(receiver -> CompletableFuture.supplyAsync(
                         () -> test(receiver), work -> Threads.start("notification-test", work)))
                 .toList();
-        ObjectNode response = JsonMapper.shared().createObjectNode().put("site", site());
-        response.putArray("receivers")
-                .addAll(tests.stream().map(CompletableFuture::join).toList());
-        respond(exchange, 200, response);
+        ServerJson.respond(
+                exchange,
+                200,
+                new TestReport(
+                        site(), tests.stream().map(CompletableFuture::join).toList()));
     }
 
-    private ObjectNode test(Receiver receiver) {
-        ObjectNode result = JsonMapper.shared().createObjectNode().put("name", receiver.toString());
+    private TestResult test(Receiver receiver) {
         try {
             client(receiver).send(coordinator.current(receiver, Notification.Event.TEST), false);
-            return result;
+            return new TestResult(receiver.toString(), "");
         } catch (DeliveryFailed e) {
-            return result.put("error", e.getMessage());
+            return new TestResult(receiver.toString(), String.valueOf(e.getMessage()));
         }
-    }
-
-    private static void respond(Exchange exchange, int code, Object body) throws IOException {
-        exchange.respond(code, "application/json", JsonMapper.shared().writeValueAsBytes(body));
     }
 
     private ReceiverClient client(Receiver receiver) {

@@ -1,16 +1,14 @@
 package io.kvorum.notifications;
 
-import io.kvorum.http.CliConnection;
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerResponse;
 import io.kvorum.model.UrlHost;
 import io.kvorum.model.task.BoundedCall;
-import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.Trust;
 import io.kvorum.status.ClusterStatus;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -22,7 +20,6 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Sends this server's state to the other servers, which respond with theirs. Not thread-safe. */
 final class PeerExchange {
@@ -31,7 +28,6 @@ final class PeerExchange {
     private static final Logger LOG = LoggerFactory.getLogger(PeerExchange.class);
     private static final Duration CONNECT_LIMIT = Duration.ofMillis(1500);
     private static final Duration LIMIT = Duration.ofSeconds(5);
-    private static final int MAX_BYTES = 16 << 20;
 
     private final NotificationService.LocalServer server;
     private final ReloadableKeyManager identity;
@@ -45,12 +41,12 @@ final class PeerExchange {
 
     /** Returns the states of the servers that respond. */
     List<PeerState> exchange(PeerState own, List<ClusterStatus.Server> servers) {
-        byte[] body = JsonMapper.shared().writeValueAsBytes(own);
+        ServerRequest request = ServerRequest.post(PATH, own).within(LIMIT).connectingWithin(CONNECT_LIMIT, LIMIT);
         SSLContext context = tls();
         List<BoundedCall<PeerState>> calls = servers.stream()
                 .filter(peer ->
                         !peer.name().equals(server.name()) && !peer.address().isEmpty())
-                .map(peer -> BoundedCall.start(LIMIT, () -> request(peer, body, context)))
+                .map(peer -> BoundedCall.start(LIMIT, () -> send(peer, request, context)))
                 .toList();
         List<PeerState> states = new ArrayList<>();
         for (BoundedCall<PeerState> call : calls) {
@@ -63,27 +59,13 @@ final class PeerExchange {
         return states;
     }
 
-    static PeerState read(InputStream body) throws IOException {
-        return JsonMapper.shared().readValue(body.readNBytes(MAX_BYTES), PeerState.class);
-    }
-
-    private PeerState request(ClusterStatus.Server peer, byte[] body, SSLContext context) throws IOException {
-        URI url = URI.create("https://" + UrlHost.of(peer.address()) + ":" + server.port() + PATH);
-        HttpURLConnection connection = CliConnection.to(url, context, CONNECT_LIMIT, LIMIT);
-        try {
-            connection.setRequestProperty("Connection", "close");
-            connection.setRequestProperty("Content-Type", "application/json");
-            connection.setDoOutput(true);
-            try (OutputStream out = connection.getOutputStream()) {
-                out.write(body);
-            }
-            // An earlier release gets a constant run ID, so it is assumed to have kept running.
-            return connection.getResponseCode() == HttpURLConnection.HTTP_NOT_FOUND
-                    ? new PeerState(peer.name(), "", false, Map.of())
-                    : read(connection.getInputStream());
-        } finally {
-            connection.disconnect();
-        }
+    private PeerState send(ClusterStatus.Server peer, ServerRequest request, SSLContext context) throws IOException {
+        URI url = URI.create("https://" + UrlHost.of(peer.address()) + ":" + server.port());
+        ServerResponse response = new ServerClient(url, context).exchange(request);
+        // An earlier release gets a constant run ID, so it is assumed to have kept running.
+        return response.status() == 404
+                ? new PeerState(peer.name(), "", false, Map.of())
+                : response.requireSuccess().read(PeerState.class);
     }
 
     /** Keeps the context until the CAs change, so that TLS sessions are resumed. */
@@ -91,7 +73,7 @@ final class PeerExchange {
         List<X509Certificate> current = server.certificates().serverAuthorities();
         if (tls == null || !current.equals(authorities)) {
             authorities = current;
-            tls = Trust.clientContext(new ClusterCaTrustManager(current), identity);
+            tls = Trust.forServers(current, identity);
         }
         return tls;
     }

@@ -1,24 +1,22 @@
 package io.kvorum.secretsencryption;
 
-import io.kvorum.membership.SupervisorClient;
-import io.kvorum.membership.SupervisorRejected;
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.membership.TrustedCluster;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.ServerTokenFile;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /** A client that reads the secrets encryption status and changes the keys. Not thread-safe. */
 public final class SecretsEncryptionClient {
@@ -45,25 +43,25 @@ public final class SecretsEncryptionClient {
      * @throws OperatorError if there is no server, or it does not respond
      */
     public String status() {
-        return text(read());
+        return text(read(EncryptionStatus.class));
     }
 
     /** Like {@link #status}, as the server's JSON. */
     public String statusJson() {
-        return read().toPrettyString() + "\n";
+        return read(JsonNode.class).toPrettyString() + "\n";
     }
 
-    private JsonNode read() {
-        try (SupervisorClient supervisor = connect()) {
-            return JsonMapper.shared().readTree(supervisor.get(SecretsEncryption.STATUS, Map.of()));
-        } catch (IOException | SupervisorRejected e) {
+    private <T> T read(Class<T> type) {
+        try {
+            return connect().get(SecretsEncryption.STATUS, type);
+        } catch (ServerRequestFailed e) {
             throw new OperatorError("no response from the server: " + e.getMessage(), e);
         }
     }
 
     /** Enables or disables encryption, and returns when all Secrets are rewritten. */
     public void enable(boolean isEnabled) {
-        put(JsonMapper.shared().createObjectNode().put("enable", isEnabled));
+        put(new EncryptionEndpoint.Change("", isEnabled, null, null));
     }
 
     /**
@@ -73,30 +71,27 @@ public final class SecretsEncryptionClient {
      * @param keepsKeys true to keep the old keys after re-encryption
      */
     public void stage(String stage, boolean isForced, boolean keepsKeys) {
-        put(JsonMapper.shared()
-                .createObjectNode()
-                .put("stage", stage)
-                .put("force", isForced)
-                .put("skip", keepsKeys));
+        put(new EncryptionEndpoint.Change(stage, null, isForced, keepsKeys));
     }
 
-    private void put(ObjectNode request) {
-        try (SupervisorClient supervisor = connect()) {
-            supervisor.put(SecretsEncryption.CONFIG, request.toString().getBytes(StandardCharsets.UTF_8), LIMIT);
-        } catch (HttpTimeoutException e) {
+    private void put(EncryptionEndpoint.Change change) {
+        try {
+            connect().send(ServerRequest.put(SecretsEncryption.CONFIG, change).within(LIMIT));
+        } catch (ServerRequestFailed e) {
             throw new OperatorError(
-                    "the operation is still running on the server after %d minutes; see secrets-encrypt status"
-                            .formatted(LIMIT.toMinutes()),
+                    e.isTimeout()
+                            ? "the operation is still running on the server after %d minutes; see secrets-encrypt status"
+                                    .formatted(LIMIT.toMinutes())
+                            : "failed to change the encryption configuration: " + e.getMessage(),
                     e);
-        } catch (IOException | SupervisorRejected e) {
-            throw new OperatorError("failed to change the encryption configuration: " + e.getMessage(), e);
         }
     }
 
-    private SupervisorClient connect() throws IOException {
+    private ServerClient connect() throws ServerRequestFailed {
         try {
             String given = token == null ? localToken() : token;
-            return SupervisorClient.connect(server, ServerToken.parse(given).as("server"));
+            return TrustedCluster.find(server, ServerToken.parse(given).as("server"))
+                    .client();
         } catch (PkiException e) {
             throw new OperatorError("invalid token: " + e.getMessage(), e);
         }
@@ -114,35 +109,31 @@ public final class SecretsEncryptionClient {
         }
     }
 
-    static String text(JsonNode status) {
-        if (!status.has("providerconfig")) {
+    static String text(EncryptionStatus status) {
+        if (status.providerconfig().isEmpty()) {
             return generatedKeys(status);
         }
         return "Encryption Provider Config: %s%n%s"
-                .formatted(
-                        status.path("providerconfig").asString(""), status.has("enable") ? generatedKeys(status) : "");
+                .formatted(status.providerconfig(), status.enable() != null ? generatedKeys(status) : "");
     }
 
-    private static String generatedKeys(JsonNode status) {
-        if (!status.has("enable")) {
+    private static String generatedKeys(EncryptionStatus status) {
+        if (status.enable() == null) {
             return "Encryption Status: Disabled, no configuration file found\n";
         }
-        String hashes = status.path("hashmatch").asBoolean(false)
-                ? "All hashes match"
-                : status.path("hasherror").asString("");
-        var text = new StringBuilder(
-                "Encryption Status: %s%n".formatted(status.path("enable").asBoolean(false) ? "Enabled" : "Disabled"));
+        String hashes = Boolean.TRUE.equals(status.hashmatch()) ? "All hashes match" : status.hasherror();
+        var text = new StringBuilder("Encryption Status: %s%n".formatted(status.enable() ? "Enabled" : "Disabled"));
         text.append("Current Rotation Stage: ")
-                .append(status.path("stage").asString(""))
+                .append(status.stage())
                 .append("\nServer Encryption Hashes: ")
                 .append(hashes)
                 .append("\n\nActive  Key Type           Name\n")
                 .append("------  --------           ----\n");
-        String active = status.path("activekey").asString("");
+        String active = status.activekey();
         if (!active.isEmpty()) {
             text.append(line("*", active));
         }
-        status.path("inactivekeys").forEach(key -> text.append(line("", key.asString())));
+        Objects.requireNonNullElse(status.inactivekeys(), List.<String>of()).forEach(key -> text.append(line("", key)));
         return text.toString();
     }
 

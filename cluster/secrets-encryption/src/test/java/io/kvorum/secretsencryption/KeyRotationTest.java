@@ -3,10 +3,12 @@ package io.kvorum.secretsencryption;
 import static io.kvorum.secretsencryption.EncryptedCluster.content;
 import static io.kvorum.secretsencryption.EncryptedCluster.key;
 import static io.kvorum.secretsencryption.EncryptedCluster.written;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.engine.member.ClusterMember;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Operation;
@@ -126,7 +128,7 @@ class KeyRotationTest {
         h1 = cluster.start("h1");
         h2 = cluster.start("h2");
         assertThat(keys(h2)).containsExactly(FIRST, SECOND);
-        assertThat(h2.endpoint().status().path("stage").asString()).isEqualTo("prepare");
+        assertThat(h2.endpoint().status().stage()).isEqualTo("prepare");
         h1.changes().rotate(false);
         h1 = cluster.start("h1");
         h2 = cluster.start("h2");
@@ -284,7 +286,7 @@ class KeyRotationTest {
                         .hasMessageContaining("/registry/secrets/default/lost"));
 
         assertThat(keys(h2)).containsExactly(SECOND, FIRST);
-        assertThat(h2.endpoint().status().path("stage").asString()).isEqualTo("reencrypt_active");
+        assertThat(h2.endpoint().status().stage()).isEqualTo("reencrypt_active");
     }
 
     @Test
@@ -295,7 +297,7 @@ class KeyRotationTest {
         whileItLooks(h2, h1.changes()::disable);
 
         assertThat(cluster.stored()).allMatch(item -> item.value().utf8().startsWith("{"));
-        assertThat(h2.endpoint().status().toString())
+        assertThat(new String(ServerJson.write(h2.endpoint().status()), UTF_8))
                 .isEqualTo("{\"stage\":\"start\",\"activekey\":\"\",\"enable\":false,\"hashmatch\":true,"
                         + "\"inactivekeys\":[\"AES-CBC aescbckey\"]}");
         assertThatThrownBy(h1.changes()::rotateKeys).hasMessageContaining("enable first");
@@ -310,7 +312,8 @@ class KeyRotationTest {
     void clusterWithoutAKeyGetsOne() {
         begin(null);
         createAll(3);
-        assertThat(h1.endpoint().status().toString()).isEqualTo("{\"stage\":\"\",\"activekey\":\"\"}");
+        assertThat(new String(ServerJson.write(h1.endpoint().status()), UTF_8))
+                .isEqualTo("{\"stage\":\"\",\"activekey\":\"\"}");
         assertThatThrownBy(h1.changes()::rotateKeys).hasMessageContaining("has no secrets encryption key");
         assertThatThrownBy(h1.changes()::disable).hasMessageContaining("has no secrets encryption key");
 

@@ -3,6 +3,7 @@ package io.kvorum.secretsencryption;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.OperatorError;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
 
 class ProviderEncryptionTest {
     private static final String SECRET = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
@@ -124,7 +124,8 @@ class ProviderEncryptionTest {
         start("h2", OLD);
         RunningServer server = start("h1", NEW + "," + OLD);
         write(server);
-        JsonNode status = server.endpoint().status();
+        EncryptionStatus status =
+                ServerJson.read(ServerJson.write(server.endpoint().status()), EncryptionStatus.class);
         var check = new ProviderJoinCheck(new ProviderArguments(Optional.of(configure("h2", secrets(OLD))), false));
         check.checkStatus(status);
 

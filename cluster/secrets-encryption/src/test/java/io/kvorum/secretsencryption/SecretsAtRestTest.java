@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.http.Headers;
 import io.kvorum.http.LocalCall;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.OperatorError;
@@ -165,7 +166,8 @@ class SecretsAtRestTest {
                             "Server Encryption Hashes: All hashes match",
                             " *      AES-CBC            aescbckey");
         }
-        assertThat(SecretsEncryptionClient.text(JsonMapper.shared().createObjectNode()))
+        assertThat(SecretsEncryptionClient.text(
+                        ServerJson.read(JsonMapper.shared().createObjectNode(), EncryptionStatus.class)))
                 .isEqualTo("Encryption Status: Disabled, no configuration file found\n");
     }
 

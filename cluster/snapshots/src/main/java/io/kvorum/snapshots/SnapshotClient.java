@@ -1,32 +1,26 @@
 package io.kvorum.snapshots;
 
-import io.kvorum.http.CliConnection;
-import io.kvorum.pki.ClusterCaTrustManager;
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerJson;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.pki.Trust;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.ConnectException;
-import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Base64;
+import java.util.Iterator;
 import java.util.function.BiConsumer;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /** A client for the local server's snapshot endpoint, authenticated with the server token. Not thread-safe. */
 public final class SnapshotClient {
@@ -35,15 +29,16 @@ public final class SnapshotClient {
     private static final Duration ANSWER_LIMIT = Duration.ofHours(2);
 
     private final URI server;
-    private final String password;
-    private final SSLContext tls;
+    private final ServerClient client;
     private String path = SnapshotEndpoint.PATH;
     private String feature = "snapshots";
 
-    private SnapshotClient(URI server, String password, SSLContext tls) {
+    /** A line of the response before the result. */
+    record Progress(String step, long done) {}
+
+    private SnapshotClient(URI server, ServerClient client) {
         this.server = server;
-        this.password = password;
-        this.tls = tls;
+        this.client = client;
     }
 
     /**
@@ -62,8 +57,12 @@ public final class SnapshotClient {
                     : token;
             return new SnapshotClient(
                     server,
-                    ServerToken.parse(text).password(),
-                    Trust.clientContext(new ClusterCaTrustManager(Pem.certificates(authority)), null));
+                    new ServerClient(server, Trust.forServers(Pem.certificates(authority), null))
+                            .authorizedBy(new ServerToken(
+                                            null,
+                                            "server",
+                                            ServerToken.parse(text).password())
+                                    .authorization()));
         } catch (IOException | UncheckedIOException | PkiException e) {
             throw new SnapshotOperationFailed(
                     ("cannot read %s and %s; run this command as root on a server that has been started, or set its "
@@ -80,67 +79,52 @@ public final class SnapshotClient {
         return this;
     }
 
-    private String credentials() {
-        byte[] pair = ("server:" + password).getBytes(StandardCharsets.UTF_8);
-        return "Basic " + Base64.getEncoder().encodeToString(pair);
-    }
-
     /**
      * Blocks until the server has completed the request.
      *
      * @param progress receives the name of a step and its number of completed entries
      * @throws SnapshotOperationFailed if the server is unreachable or rejects the request
      */
-    public JsonNode ask(ObjectNode request, BiConsumer<String, Long> progress) {
+    public <T> T ask(Object message, Class<T> result, BiConsumer<String, Long> progress) {
+        ServerRequest request = ServerRequest.post(path, message)
+                .header("Accept", SnapshotEndpoint.LINES)
+                .within(ANSWER_LIMIT)
+                .connectingWithin(CONNECT_LIMIT, ANSWER_LIMIT);
         try {
-            HttpURLConnection connection = post(request.toString().getBytes(StandardCharsets.UTF_8));
-            int status = connection.getResponseCode();
-            if (status == 401 || status == 403) {
-                throw new SnapshotOperationFailed(
-                        "the server rejected the token (status %d); use the token in server/token".formatted(status));
-            }
-            JsonNode last = lastLine(CliConnection.answer(connection), progress);
-            if (last.path("kind").asString("").equals("Status") || status != 200) {
-                throw new SnapshotOperationFailed(
-                        last.path("message").asString("the server responded with status " + status));
-            }
-            return last;
-        } catch (ConnectException e) {
-            throw new SnapshotOperationFailed(
-                    "no response from the server at %s; %s require a running server, so start it first"
-                            .formatted(server, feature),
-                    e);
-        } catch (IOException e) {
-            throw new SnapshotOperationFailed("the request to %s failed: %s".formatted(server, e), e);
+            JsonNode last = client.stream(request, (_, body) -> lastLine(body, progress));
+            return ServerJson.read(last, result);
+        } catch (ServerRequestFailed e) {
+            throw new SnapshotOperationFailed(describe(e), e);
+        } catch (IOException | JacksonException e) {
+            throw new SnapshotOperationFailed("the request to %s failed: %s".formatted(server, e.getMessage()), e);
         }
     }
 
-    private HttpURLConnection post(byte[] request) throws IOException {
-        HttpURLConnection connection = CliConnection.to(server.resolve(path), tls, CONNECT_LIMIT, ANSWER_LIMIT);
-        connection.setRequestProperty("Content-Type", "application/json");
-        connection.setRequestProperty("Accept", SnapshotEndpoint.LINES);
-        connection.setRequestProperty("Authorization", credentials());
-        connection.setDoOutput(true);
-        connection.setFixedLengthStreamingMode(request.length); // so that the request is never resent
-        try (OutputStream out = connection.getOutputStream()) {
-            out.write(request);
+    private String describe(ServerRequestFailed failure) {
+        if (failure.isRefused()) {
+            return "no response from the server at %s; %s require a running server, so start it first"
+                    .formatted(server, feature);
         }
-        return connection;
+        return switch (failure.status()) {
+            case 0 -> "the request to %s failed: %s".formatted(server, failure.reason());
+            case 401, 403 ->
+                "the server rejected the token (status %d); use the token in server/token".formatted(failure.status());
+            default -> failure.reason();
+        };
     }
 
-    private JsonNode lastLine(InputStream body, BiConsumer<String, Long> progress) throws IOException {
-        try (var lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                JsonNode document = JsonMapper.shared().readTree(line);
-                if (!document.has("step")) {
-                    return document;
-                }
-                progress.accept(
-                        document.path("step").asString(""),
-                        document.path("done").asLong(0));
+    private static JsonNode lastLine(InputStream body, BiConsumer<String, Long> progress) throws IOException {
+        for (Iterator<JsonNode> lines = ServerJson.readEach(body); lines.hasNext(); ) {
+            JsonNode line = lines.next();
+            if (line.path("kind").asString("").equals("Status")) {
+                throw new SnapshotOperationFailed(
+                        ServerJson.read(line, ServerJson.Message.class).message());
             }
-        } catch (tools.jackson.core.JacksonException e) {
-            throw new IOException("the response is not JSON: " + e.getOriginalMessage(), e);
+            if (!line.has("step")) {
+                return line;
+            }
+            Progress reached = ServerJson.read(line, Progress.class);
+            progress.accept(reached.step(), reached.done());
         }
         throw new IOException("the response was interrupted; is the server still running?");
     }

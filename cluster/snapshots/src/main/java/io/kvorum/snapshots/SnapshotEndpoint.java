@@ -2,24 +2,30 @@ package io.kvorum.snapshots;
 
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import io.kvorum.snapshot.catalogue.SaveInProgress;
 import io.kvorum.snapshot.catalogue.SaveProgress;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
+import io.kvorum.snapshots.SnapshotMessages.Request;
+import io.kvorum.snapshots.SnapshotMessages.RestoreRequest;
+import io.kvorum.snapshots.SnapshotMessages.RestoreResult;
+import io.kvorum.snapshots.SnapshotMessages.Result;
+import io.kvorum.snapshots.SnapshotMessages.S3;
 import io.kvorum.store.StoreException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -52,151 +58,122 @@ public final class SnapshotEndpoint implements Endpoint {
         boolean wantsLines =
                 LINES.equals(exchange.requestHeaders().first("Accept").orElse(""));
         try {
-            JsonNode request = JsonMapper.shared().readTree(body);
+            Request request = ServerJson.read(body, Request.class);
             if (wantsLines) {
-                answerInLines(exchange, request);
+                answerInLines(exchange, request, body);
             } else {
-                respond(exchange, 200, carryOut(request, (step, done) -> {}));
+                ServerJson.respond(exchange, 200, carryOut(request, body, (step, done) -> {}));
             }
         } catch (JacksonException e) {
-            fail(exchange, 400, "the request is not JSON: " + e.getOriginalMessage());
+            ServerJson.respond(exchange, 400, status(400, "the request is not JSON: " + e.getOriginalMessage()));
         } catch (SnapshotOperationFailed | IllegalArgumentException e) {
-            fail(exchange, 400, String.valueOf(e.getMessage()));
+            ServerJson.respond(exchange, 400, status(400, String.valueOf(e.getMessage())));
         } catch (SaveInProgress e) {
-            fail(exchange, 409, String.valueOf(e.getMessage()));
+            ServerJson.respond(exchange, 409, status(409, String.valueOf(e.getMessage())));
         } catch (SnapshotDamaged | SnapshotInaccessible | StoreException e) {
-            fail(exchange, 500, String.valueOf(e.getMessage()));
+            ServerJson.respond(exchange, 500, status(500, String.valueOf(e.getMessage())));
         }
     }
 
-    private ObjectNode carryOut(JsonNode request, SaveProgress progress) {
-        Optional<Path> directory = text(request, "dir").map(Path::of);
-        String operation = request.path("operation").asString("");
-        return switch (operation) {
+    private Object carryOut(Request request, byte[] body, SaveProgress progress) {
+        Optional<Path> directory =
+                Optional.of(request.dir()).filter(each -> !each.isEmpty()).map(Path::of);
+        return switch (request.operation()) {
             case "save" -> save(request, directory, progress);
             case "list" -> list(request, directory);
-            case "restore-namespace" -> restoreNamespace(request);
+            case "restore-namespace" -> restoreNamespace(ServerJson.read(body, RestoreRequest.class));
             case "delete" ->
-                with(
-                        result(List.of(), service.delete(names(request), directory)),
-                        service.deleteInBucket(names(request), bucket(request)));
+                result(
+                        null,
+                        service.delete(request.name(), directory),
+                        service.deleteInBucket(request.name(), bucket(request)));
             case "prune" -> {
                 int keep = retention(request).orElse(service.settings().retention());
-                yield with(
-                        result(List.of(), service.prune(prefix(request), keep, directory)),
+                yield result(
+                        null,
+                        service.prune(prefix(request), keep, directory),
                         service.pruneBucket(prefix(request), keep, bucket(request)));
             }
-            default -> throw new IllegalArgumentException("unknown operation \"%s\"".formatted(operation));
+            default -> throw new IllegalArgumentException("unknown operation \"%s\"".formatted(request.operation()));
         };
     }
 
-    private ObjectNode restoreNamespace(JsonNode request) {
-        Path file = text(request, "file")
-                .map(Path::of)
-                .orElseThrow(() -> new IllegalArgumentException("the request names no file"));
-        NamespaceRestore.Outcome outcome = service.restoreNamespace(
-                file,
-                text(request, "namespace").orElse(""),
-                request.path("dryRun").asBoolean(false));
-        ObjectNode result = JsonMapper.shared().createObjectNode();
-        outcome.created().forEach(result.putArray("created")::add);
-        outcome.present().forEach(result.putArray("present")::add);
-        outcome.failed().forEach(result.putArray("failed")::add);
-        return result;
+    private RestoreResult restoreNamespace(RestoreRequest request) {
+        if (request.file().isEmpty()) {
+            throw new IllegalArgumentException("the request names no file");
+        }
+        NamespaceRestore.Outcome outcome =
+                service.restoreNamespace(Path.of(request.file()), request.namespace(), request.dryRun());
+        return new RestoreResult(outcome.created(), outcome.present(), outcome.failed());
     }
 
-    private ObjectNode list(JsonNode request, Optional<Path> directory) {
+    private ObjectNode list(Request request, Optional<Path> directory) {
         ServerBucket.Result there = service.listBucket(bucket(request));
         ObjectNode list = SnapshotObjects.list(service.list(directory), there.snapshots(), node);
         there.failure().ifPresent(reason -> list.put(BUCKET_FAILURE, reason));
         return list;
     }
 
-    /** Adds the S3 result to the local one. */
-    private static ObjectNode with(ObjectNode result, ServerBucket.Result bucket) {
-        List<String> named = new ArrayList<>();
-        result.path("deleted").forEach(each -> named.add(each.asString("")));
-        bucket.snapshots().stream()
-                .map(each -> each.name().text())
-                .filter(name -> !named.contains(name))
-                .forEach(name -> result.withArray("deleted").add(name));
-        bucket.failure().ifPresent(reason -> result.put(BUCKET_FAILURE, reason));
-        return result;
+    private static BucketRequest bucket(Request request) {
+        S3 s3 = Objects.requireNonNullElse(request.s3(), new S3(null, Map.of()));
+        return new BucketRequest(Optional.ofNullable(s3.enabled()), S3Options.of(new TreeMap<>(s3.options())));
     }
 
-    private static BucketRequest bucket(JsonNode request) {
-        JsonNode s3 = request.path("s3");
-        Map<String, String> given = new TreeMap<>();
-        s3.path("options")
-                .properties()
-                .forEach(each -> given.put(each.getKey(), each.getValue().asString("")));
-        Optional<Boolean> isWanted =
-                s3.path("enabled").isBoolean() ? Optional.of(s3.path("enabled").asBoolean()) : Optional.empty();
-        return new BucketRequest(isWanted, S3Options.of(given));
-    }
-
-    private ObjectNode save(JsonNode request, Optional<Path> directory, SaveProgress progress) {
-        Optional<Boolean> isCompressed = request.path("compress").isBoolean()
-                ? Optional.of(request.path("compress").asBoolean())
-                : Optional.empty();
-        var wanted = new SnapshotRequest(prefix(request), directory, isCompressed, retention(request), bucket(request));
+    private Result save(Request request, Optional<Path> directory, SaveProgress progress) {
+        var wanted = new SnapshotRequest(
+                prefix(request),
+                directory,
+                Optional.ofNullable(request.compress()),
+                retention(request),
+                bucket(request));
         SnapshotService.Saved saved = service.save(wanted, progress);
-        ObjectNode result = result(List.of(saved.snapshot()), saved.deleted());
-        result.put("file", saved.snapshot().file().toAbsolutePath().toString());
-        saved.snapshot().warning().ifPresent(text -> result.put("warning", text));
-        return with(result, saved.bucket());
+        return result(saved.snapshot(), saved.deleted(), saved.bucket());
     }
 
-    private static String prefix(JsonNode request) {
-        return names(request).stream()
+    private static String prefix(Request request) {
+        return request.name().stream()
                 .findFirst()
                 .filter(name -> !name.isEmpty())
                 .orElse(SnapshotService.ON_DEMAND);
     }
 
-    private static List<String> names(JsonNode request) {
-        List<String> names = new ArrayList<>();
-        request.path("name").forEach(each -> names.add(each.asString("")));
-        return names;
-    }
-
-    private static Optional<Integer> retention(JsonNode request) {
-        JsonNode value = request.path("retention");
-        if (!value.isNumber()) {
-            return Optional.empty();
-        }
-        if (value.asInt() < 0) {
+    private static Optional<Integer> retention(Request request) {
+        if (request.retention() != null && request.retention() < 0) {
             throw new IllegalArgumentException("the retention must not be negative");
         }
-        return Optional.of(value.asInt());
+        return Optional.ofNullable(request.retention());
     }
 
-    private static Optional<String> text(JsonNode request, String field) {
-        return Optional.of(request.path(field).asString("")).filter(each -> !each.isEmpty());
-    }
-
-    private static ObjectNode result(List<SavedSnapshot> created, List<SavedSnapshot> deleted) {
-        ObjectNode result = JsonMapper.shared().createObjectNode();
-        var createdNames = result.putArray("created");
-        created.forEach(each -> createdNames.add(each.name().text()));
-        var deletedNames = result.putArray("deleted");
-        deleted.forEach(each -> deletedNames.add(each.name().text()));
-        return result;
+    /** Combines the local result with that in S3. */
+    private static Result result(
+            @Nullable SavedSnapshot created, List<SavedSnapshot> deleted, ServerBucket.Result bucket) {
+        return new Result(
+                created == null ? List.of() : List.of(created.name().text()),
+                Stream.concat(
+                                deleted.stream().map(each -> each.name().text()),
+                                bucket.snapshots().stream()
+                                        .map(each -> each.name().text()))
+                        .distinct()
+                        .toList(),
+                created == null ? "" : created.file().toAbsolutePath().toString(),
+                created == null ? "" : created.warning().orElse(""),
+                bucket.failure().orElse(""));
     }
 
     /** Responds with progress lines. The last line reports any failure, because the status code has already been sent by then. */
-    private void answerInLines(Exchange exchange, JsonNode request) throws IOException {
+    private void answerInLines(Exchange exchange, Request request, byte[] body) throws IOException {
         exchange.responseHeaders().set("Content-Type", LINES);
         try (OutputStream out = exchange.respond(200)) {
             var progress = new Lines(out);
-            ObjectNode last;
+            Object last;
             try {
-                last = carryOut(request, progress);
+                last = carryOut(request, body, progress);
             } catch (SnapshotOperationFailed
                     | IllegalArgumentException
                     | SaveInProgress
                     | SnapshotDamaged
                     | SnapshotInaccessible
+                    | JacksonException
                     | StoreException e) {
                 last = status(500, String.valueOf(e.getMessage()));
             }
@@ -222,24 +199,19 @@ public final class SnapshotEndpoint implements Endpoint {
             if (now != step || System.nanoTime() > nextAt) {
                 step = now;
                 nextAt = System.nanoTime() + PROGRESS_PAUSE.toNanos();
-                ObjectNode line = JsonMapper.shared().createObjectNode();
-                line.put("step", now.name().toLowerCase(java.util.Locale.ROOT)).put("done", done);
-                line(line);
+                line(new SnapshotClient.Progress(now.name().toLowerCase(java.util.Locale.ROOT), done));
             }
         }
 
-        void line(ObjectNode document) {
+        void line(Object document) {
             try {
-                out.write((document + "\n").getBytes(StandardCharsets.UTF_8));
+                out.write(ServerJson.write(document));
+                out.write('\n');
                 out.flush();
             } catch (IOException e) {
                 nextAt = Long.MAX_VALUE;
             }
         }
-    }
-
-    private static void fail(Exchange exchange, int code, String message) throws IOException {
-        respond(exchange, code, status(code, message));
     }
 
     private static ObjectNode status(int code, String message) {
@@ -250,9 +222,5 @@ public final class SnapshotEndpoint implements Endpoint {
                 .put("status", "Failure")
                 .put("message", message)
                 .put("code", code);
-    }
-
-    private static void respond(Exchange exchange, int code, ObjectNode document) throws IOException {
-        exchange.respond(code, "application/json", document.toString().getBytes(StandardCharsets.UTF_8));
     }
 }

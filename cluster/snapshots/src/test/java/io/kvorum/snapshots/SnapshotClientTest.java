@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 class SnapshotClientTest {
@@ -67,6 +68,6 @@ class SnapshotClientTest {
     private void ask() {
         URI address = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
         SnapshotClient.of(directory, address, "another")
-                .ask(JsonMapper.shared().createObjectNode().put("operation", "list"), (_, _) -> {});
+                .ask(JsonMapper.shared().createObjectNode().put("operation", "list"), JsonNode.class, (_, _) -> {});
     }
 }

@@ -7,9 +7,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 
 /** The backups in the cluster's status. The components are the fields of its JSON form, in which a missing time is null. */
 public record BackupStatus(List<Target> targets, List<Volume> volumes) {
@@ -49,25 +46,6 @@ public record BackupStatus(List<Target> targets, List<Volume> volumes) {
                                         StatusJson.time(each.path("time")),
                                         StatusJson.string(each.path("consistency"))))
                                 .toList());
-    }
-
-    ObjectNode json() {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        ArrayNode targetList = json.putArray("targets");
-        targets.forEach(each -> targetList
-                .addObject()
-                .put("name", each.name())
-                .put("saved", StatusJson.text(each.saved()))
-                .put("tested", StatusJson.text(each.tested())));
-        ArrayNode volumeList = json.putArray("volumes");
-        volumes.forEach(each -> volumeList
-                .addObject()
-                .put("claim", each.claim())
-                .put("name", each.name())
-                .put("node", each.node())
-                .put("time", StatusJson.text(each.time()))
-                .put("consistency", each.consistency()));
-        return json;
     }
 
     public List<String> claimsWithoutBackup() {

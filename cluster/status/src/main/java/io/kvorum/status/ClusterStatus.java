@@ -1,5 +1,7 @@
 package io.kvorum.status;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param workloads null if they could not be listed, or the server runs an earlier release
  * @param backups null likewise
  */
+@JsonPropertyOrder({"time", "reportedBy", "health", "problems"})
 public record ClusterStatus(
         Instant time,
         String reportedBy,
@@ -90,6 +93,7 @@ public record ClusterStatus(
     }
 
     /** Returns one sentence for each problem. */
+    @JsonProperty
     public List<String> problems() {
         return problemDetails.stream().map(HealthProblem::message).toList();
     }
@@ -113,7 +117,11 @@ public record ClusterStatus(
 
     /** The availability of the datastore. {@code toleratedFailures} is the number of further servers that may fail. */
     public record Quorum(
-            boolean isPresent, @Nullable String leader, int voters, int reachableVoters, int toleratedFailures) {}
+            @JsonProperty("present") boolean isPresent,
+            @Nullable String leader,
+            int voters,
+            int reachableVoters,
+            int toleratedFailures) {}
 
     /**
      * A server.
@@ -126,7 +134,7 @@ public record ClusterStatus(
             String name,
             String address,
             String role,
-            boolean isReachable,
+            @JsonProperty("reachable") boolean isReachable,
             @Nullable String version,
             @Nullable Long lagEntries,
             @Nullable List<Task> tasks) {}
@@ -145,7 +153,7 @@ public record ClusterStatus(
     }
 
     /** A Node. Without a quorum, its state comes from this server's replica. */
-    public record Node(String name, boolean isReady, String roles, String version) {}
+    public record Node(String name, @JsonProperty("ready") boolean isReady, String roles, String version) {}
 
     /** The number of workloads that should have a pod, and of those that have an available one. */
     public record Workloads(int total, int available) {}
@@ -173,7 +181,12 @@ public record ClusterStatus(
             @Nullable RestoreTest restoreTest) {}
 
     /** The result of a scheduled test restore of the newest snapshot. A skipped test has neither passed nor failed. */
-    public record RestoreTest(Instant time, String snapshot, boolean isPassed, boolean isSkipped, String message) {
+    public record RestoreTest(
+            Instant time,
+            String snapshot,
+            @JsonProperty("passed") boolean isPassed,
+            @JsonProperty("skipped") boolean isSkipped,
+            String message) {
         /** The result of a test that ran. */
         public RestoreTest(Instant time, String snapshot, boolean isPassed, String message) {
             this(time, snapshot, isPassed, false, message);

@@ -1,16 +1,16 @@
 package io.kvorum.status;
 
-import io.kvorum.http.CliConnection;
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerResponse;
 import io.kvorum.model.UrlHost;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Requests the reports of other servers. Each request has its own TCP connection. Even on a busy host, the kernel accepts a connection
@@ -38,16 +38,14 @@ final class PeerClient {
         if (address.isEmpty()) {
             throw new IOException("the server has no address");
         }
-        String host = UrlHost.of(address);
-        URI uri = URI.create("https://" + host + ":" + port + StatusService.REPORT_PATH);
-        HttpURLConnection connection = CliConnection.to(uri, tls.get(), CONNECT_LIMIT, RESPONSE_LIMIT);
-        connection.setRequestProperty("Connection", "close");
-        try (InputStream body = CliConnection.answer(connection)) {
-            return connection.getResponseCode() == HttpURLConnection.HTTP_OK
-                    ? Optional.of(ServerReport.of(JsonMapper.shared().readTree(body.readNBytes(MAX_BYTES))))
-                    : Optional.empty();
-        } finally {
-            connection.disconnect();
-        }
+        ServerResponse response = new ServerClient(URI.create("https://" + UrlHost.of(address) + ":" + port), tls.get())
+                .exchange(ServerRequest.get(StatusService.REPORT_PATH)
+                        .header("Connection", "close")
+                        .within(RESPONSE_LIMIT)
+                        .connectingWithin(CONNECT_LIMIT, RESPONSE_LIMIT)
+                        .acceptingBytes(MAX_BYTES));
+        return response.status() == 200
+                ? Optional.of(ServerReport.of(response.read(JsonNode.class)))
+                : Optional.empty();
     }
 }

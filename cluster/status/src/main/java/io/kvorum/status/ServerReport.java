@@ -34,6 +34,11 @@ record ServerReport(
 
     private static final int MAX_WAITING_PODS = 50;
 
+    record Details(
+            ClusterStatus.Snapshots snapshots,
+            @Nullable Certificate nextExpiry,
+            @Nullable List<Task> tasks) {}
+
     ServerReport {
         unsupportedSettings = List.copyOf(unsupportedSettings);
         waitingPods = Collections.unmodifiableSortedMap(new TreeMap<>(waitingPods));
@@ -62,9 +67,7 @@ record ServerReport(
                 .put("unsupportedSettings", UnsupportedSettings.format(unsupportedSettings))
                 .put("localSnapshotOverdue", snapshots.isLocalOverdue())
                 .put("s3SnapshotOverdue", snapshots.isS3Overdue());
-        json.set("snapshots", StatusJson.write(snapshots.latest()));
-        json.set("nextExpiry", StatusJson.write(nextExpiry));
-        json.set("tasks", StatusJson.write(tasks));
+        json.setAll(StatusJson.write(new Details(snapshots.latest(), nextExpiry, tasks)));
         ObjectNode waiting = json.putObject("waitingPods");
         waitingPods.entrySet().stream()
                 .limit(MAX_WAITING_PODS)

@@ -1,33 +1,24 @@
 package io.kvorum.status;
 
-import io.kvorum.http.CliConnection;
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.model.OperatorError;
-import io.kvorum.pki.ClusterCaTrustManager;
-import io.kvorum.pki.Identity;
-import io.kvorum.pki.Pem;
-import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.Trust;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.ConnectException;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import javax.net.ssl.SSLContext;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Requests the status from a server, with the administrator's certificate in this host's data directory. Thread-safe. */
 public final class StatusClient {
-    private static final String LINK_PATH = "/v1-k3s/status-link";
+
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
     private static final Duration RESPONSE_LIMIT = Duration.ofSeconds(15);
 
     private final URI server;
-    private final SSLContext tls;
+    private final ServerClient client;
 
     /** @throws OperatorError if the URL is invalid, this host is not a server, or its files are not readable */
     public StatusClient(Path dataDirectory, URI server) {
@@ -39,11 +30,8 @@ public final class StatusClient {
             throw new OperatorError(
                     "this node is an agent: run this command on a server, or run `k3s doctor` to check this node");
         }
-        Identity admin = Identity.localAdmin(directory);
         this.server = server;
-        this.tls = Trust.clientContext(
-                new ClusterCaTrustManager(Pem.certificates(directory.resolve("server-ca.crt"))),
-                new ReloadableKeyManager(admin));
+        this.client = new ServerClient(server, Trust.forLocalAdmin(directory));
     }
 
     /**
@@ -52,12 +40,12 @@ public final class StatusClient {
      * @throws OperatorError if the server does not return it
      */
     public JsonNode status() {
-        return send("GET", StatusService.PATH);
+        return send(ServerRequest.get(StatusService.PATH), JsonNode.class);
     }
 
     /** Sends a POST request without a body, and returns the response. */
-    public JsonNode post(String path) {
-        return send("POST", path);
+    public <T> T post(String path, Class<T> type) {
+        return send(ServerRequest.post(path), type);
     }
 
     /**
@@ -66,42 +54,30 @@ public final class StatusClient {
      * @throws OperatorError if the server does not return it
      */
     public JsonNode link() {
-        return send("POST", LINK_PATH);
+        return post("/v1-k3s/status-link", JsonNode.class);
     }
 
-    private JsonNode send(String method, String path) {
+    private <T> T send(ServerRequest request, Class<T> type) {
         try {
-            HttpURLConnection connection = CliConnection.to(server.resolve(path), tls, CONNECT_LIMIT, RESPONSE_LIMIT);
-            connection.setRequestMethod(method);
-            if (method.equals("POST")) {
-                connection.setDoOutput(true);
-                connection.getOutputStream().close();
-            }
-            try (InputStream body = CliConnection.answer(connection)) {
-                return document(
-                        connection.getResponseCode(), JsonMapper.shared().readTree(body));
-            }
-        } catch (ConnectException e) {
-            throw new OperatorError(
-                    "the server at %s is not running, or is still starting; run `k3s doctor` to find the cause"
-                            .formatted(server),
-                    e);
-        } catch (IOException | JacksonException e) {
-            throw new OperatorError(
-                    "no valid response from the server at %s (%s); run `k3s doctor` to find the cause"
-                            .formatted(server, e.getMessage()),
-                    e);
+            return client.send(request.within(RESPONSE_LIMIT).connectingWithin(CONNECT_LIMIT, RESPONSE_LIMIT))
+                    .read(type);
+        } catch (ServerRequestFailed e) {
+            throw new OperatorError(describe(e), e);
         }
     }
 
-    private JsonNode document(int status, JsonNode body) {
-        if (status / 100 == 2) {
-            return body;
+    private String describe(ServerRequestFailed failure) {
+        if (failure.isRefused()) {
+            return "the server at %s is not running, or is still starting; run `k3s doctor` to find the cause"
+                    .formatted(server);
         }
-        throw new OperatorError(
-                status == HttpURLConnection.HTTP_NOT_FOUND
-                        ? "the server at %s runs an earlier release; upgrade and restart it".formatted(server)
-                        : "the server at %s responded with status %d: %s"
-                                .formatted(server, status, body.path("message").asString("no message")));
+        return switch (failure.status()) {
+            case 0 ->
+                "no valid response from the server at %s (%s); run `k3s doctor` to find the cause"
+                        .formatted(server, failure.reason());
+            case 404 -> "the server at %s runs an earlier release; upgrade and restart it".formatted(server);
+            default ->
+                "the server at %s responded with status %d: %s".formatted(server, failure.status(), failure.reason());
+        };
     }
 }

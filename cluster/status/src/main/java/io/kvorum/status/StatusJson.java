@@ -1,5 +1,6 @@
 package io.kvorum.status;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.status.ClusterStatus.Datastore;
 import io.kvorum.status.ClusterStatus.Health;
@@ -16,109 +17,39 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The JSON format of {@link ClusterStatus}. Scripts read it, so fields may be added but not changed. An unknown value is null. */
+/**
+ * The JSON format of {@link ClusterStatus}. Scripts read it, so fields may be added but not changed. An unknown value is null. It is read
+ * field by field, because Jackson's analysis of these records would noticeably slow {@code k3s status}.
+ */
 public final class StatusJson {
+    /** Writes times in whole seconds, and holds the mapper so that commands do not create it. */
+    private static final class Writer extends ValueSerializer<Instant> {
+        static final JsonMapper MAPPER = JsonMapper.builder()
+                .changeDefaultVisibility(visible -> visible.withIsGetterVisibility(Visibility.NONE))
+                .enable(EnumFeature.WRITE_ENUMS_TO_LOWERCASE)
+                .addModule(new SimpleModule().addSerializer(Instant.class, new Writer()))
+                .build();
+
+        @Override
+        public void serialize(Instant time, JsonGenerator out, SerializationContext context) {
+            out.writeString(time.truncatedTo(ChronoUnit.SECONDS).toString());
+        }
+    }
+
     private StatusJson() {}
 
-    public static ObjectNode write(ClusterStatus status) {
-        ObjectNode json = object().put("time", text(status.time()))
-                .put("reportedBy", status.reportedBy())
-                .put("health", status.health().name().toLowerCase(Locale.ROOT));
-        ArrayNode problems = json.putArray("problems");
-        status.problems().forEach(problems::add);
-        ArrayNode details = json.putArray("problemDetails");
-        status.problemDetails().forEach(problem -> details.add(write(problem)));
-        json.putObject("quorum")
-                .put("present", status.quorum().isPresent())
-                .put("leader", status.quorum().leader())
-                .put("voters", status.quorum().voters())
-                .put("reachableVoters", status.quorum().reachableVoters())
-                .put("toleratedFailures", status.quorum().toleratedFailures());
-        ArrayNode servers = json.putArray("servers");
-        status.servers().forEach(server -> servers.add(write(server)));
-        ArrayNode nodes = json.putArray("nodes");
-        status.nodes().forEach(node -> nodes.add(write(node)));
-        json.putObject("datastore")
-                .put("kind", status.datastore().kind())
-                .put("sizeBytes", status.datastore().sizeBytes())
-                .put("quotaBytes", status.datastore().quotaBytes());
-        json.set("snapshots", write(status.snapshots()));
-        json.set("nextExpiry", write(status.nextExpiry()));
-        json.set("workloads", write(status.workloads()));
-        json.set(
-                "backups",
-                status.backups() == null ? json.nullNode() : status.backups().json());
-        json.set("volumes", VolumeStatus.json(status.volumes()));
-        return json;
-    }
-
-    public static ObjectNode write(HealthProblem problem) {
-        return object().put("kind", problem.kind())
-                .put("object", problem.object())
-                .put("severity", problem.severity().name().toLowerCase(Locale.ROOT))
-                .put("message", problem.message())
-                .put("action", problem.action());
-    }
-
-    private static JsonNode write(@Nullable Workloads workloads) {
-        return workloads == null
-                ? JsonNodeFactory.instance.nullNode()
-                : object().put("total", workloads.total()).put("available", workloads.available());
-    }
-
-    private static ObjectNode write(Server server) {
-        return object().put("name", server.name())
-                .put("address", server.address())
-                .put("role", server.role())
-                .put("reachable", server.isReachable())
-                .put("version", server.version())
-                .put("lagEntries", server.lagEntries())
-                .set("tasks", write(server.tasks()));
-    }
-
-    static JsonNode write(@Nullable List<Task> tasks) {
-        if (tasks == null) {
-            return JsonNodeFactory.instance.nullNode();
-        }
-        ArrayNode json = JsonNodeFactory.instance.arrayNode();
-        tasks.forEach(task -> json.addObject()
-                .put("name", task.name())
-                .put("state", task.state())
-                .put("message", task.message()));
-        return json;
-    }
-
-    private static ObjectNode write(Node node) {
-        return object().put("name", node.name())
-                .put("ready", node.isReady())
-                .put("roles", node.roles())
-                .put("version", node.version());
-    }
-
-    static ObjectNode write(Snapshots snapshots) {
-        ObjectNode json = object().put("local", text(snapshots.local())).put("s3", text(snapshots.s3()));
-        RestoreTest test = snapshots.restoreTest();
-        if (test == null) {
-            return json.putNull("restoreTest");
-        }
-        json.putObject("restoreTest")
-                .put("time", text(test.time()))
-                .put("snapshot", test.snapshot())
-                .put("passed", test.isPassed())
-                .put("skipped", test.isSkipped())
-                .put("message", test.message());
-        return json;
-    }
-
-    static JsonNode write(@Nullable Certificate certificate) {
-        return certificate == null
-                ? JsonNodeFactory.instance.nullNode()
-                : object().put("name", certificate.name()).put("expires", text(certificate.expires()));
+    /** Writes a status, or a record that contains parts of one. */
+    public static ObjectNode write(Record status) {
+        return Writer.MAPPER.valueToTree(status);
     }
 
     /** @throws RuntimeException if the document is not a status */
@@ -245,13 +176,5 @@ public final class StatusJson {
 
     static @Nullable Instant time(JsonNode json) {
         return json.isString() ? Instant.parse(json.asString()) : null;
-    }
-
-    static @Nullable String text(@Nullable Instant time) {
-        return time == null ? null : time.truncatedTo(ChronoUnit.SECONDS).toString();
-    }
-
-    private static ObjectNode object() {
-        return JsonNodeFactory.instance.objectNode();
     }
 }

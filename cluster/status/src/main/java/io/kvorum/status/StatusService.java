@@ -1,11 +1,10 @@
 package io.kvorum.status;
 
-import io.kvorum.http.Exchange;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.Version;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.CertificateReport;
-import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
@@ -19,7 +18,6 @@ import io.kvorum.supervisor.Route.Access;
 import io.kvorum.supervisor.ServerComponent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -33,7 +31,6 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.databind.JsonNode;
 
 /** Serves the cluster's status, and this server's report for the other servers. It does no work between requests. Thread-safe. */
 public final class StatusService implements ServerComponent {
@@ -85,7 +82,7 @@ public final class StatusService implements ServerComponent {
         ServerCertificates certificates = server.certificates();
         var identity = certificates.live(certificates.supervisor());
         Supplier<SSLContext> tls = new CachedValue<>(
-                () -> Trust.clientContext(new ClusterCaTrustManager(certificates.serverAuthorities()), identity),
+                () -> Trust.forServers(certificates.serverAuthorities(), identity),
                 CERTIFICATE_LIFETIME,
                 System::nanoTime);
         var peers = new PeerClient(tls, server.port());
@@ -124,16 +121,12 @@ public final class StatusService implements ServerComponent {
                         PATH,
                         get,
                         Access.SERVERS_AND_ADMINISTRATORS,
-                        exchange -> respond(exchange, StatusJson.write(status()))),
+                        exchange -> ServerJson.respond(exchange, 200, StatusJson.write(status()))),
                 Route.of(
                         REPORT_PATH,
                         get,
                         Access.SERVERS_AND_ADMINISTRATORS,
-                        exchange -> respond(exchange, report().json())));
-    }
-
-    static void respond(Exchange exchange, JsonNode document) throws IOException {
-        exchange.respond(200, "application/json", document.toString().getBytes(StandardCharsets.UTF_8));
+                        exchange -> ServerJson.respond(exchange, 200, report().json())));
     }
 
     private ServerReport report() {

@@ -3,7 +3,6 @@ package io.kvorum.status;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * A replicated volume in the cluster's status. The components are the fields of its JSON form.
@@ -30,12 +29,6 @@ public record VolumeStatus(
         return list.valueStream()
                 .map(volume -> JsonMapper.shared().treeToValue(volume, VolumeStatus.class))
                 .toList();
-    }
-
-    static JsonNode json(List<VolumeStatus> volumes) {
-        return volumes.isEmpty()
-                ? JsonNodeFactory.instance.arrayNode()
-                : JsonMapper.shared().valueToTree(volumes);
     }
 
     public long currentCopies() {

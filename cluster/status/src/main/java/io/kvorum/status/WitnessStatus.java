@@ -2,8 +2,10 @@ package io.kvorum.status;
 
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
-import io.kvorum.membership.SupervisorClient;
-import io.kvorum.membership.SupervisorRejected;
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerJson;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.model.Version;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.supervisor.RequestRejected;
@@ -12,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -23,19 +24,15 @@ import java.util.function.Supplier;
  * @param servers creates a client of the other servers
  */
 public record WitnessStatus(
-        String name,
-        Path dataDirectory,
-        DatastoreProbe datastore,
-        TaskRegistry tasks,
-        Supplier<SupervisorClient> servers) {
+        String name, Path dataDirectory, DatastoreProbe datastore, TaskRegistry tasks, Supplier<ServerClient> servers) {
     public List<Route> routes(InstantSource clock) {
         Supplier<Optional<ClusterStatus.Certificate>> nextExpiry = StatusService.nextExpiry(dataDirectory, clock);
         return List.of(
                 route(StatusService.PATH, this::forward),
                 route(
                         StatusService.REPORT_PATH,
-                        exchange -> StatusService.respond(
-                                exchange, report(nextExpiry.get()).json())));
+                        exchange -> ServerJson.respond(
+                                exchange, 200, report(nextExpiry.get()).json())));
     }
 
     private static Route route(String path, Endpoint endpoint) {
@@ -44,9 +41,12 @@ public record WitnessStatus(
 
     private void forward(Exchange exchange) throws IOException {
         byte[] status;
-        try (SupervisorClient client = servers.get()) {
-            status = client.get(StatusService.PATH, Map.of());
-        } catch (IOException | SupervisorRejected e) {
+        try {
+            status = servers.get()
+                    .send(ServerRequest.get(StatusService.PATH))
+                    .body()
+                    .toByteArray();
+        } catch (ServerRequestFailed e) {
             throw new RequestRejected(503, "this witness is running, but reaches no server: " + e.getMessage());
         }
         exchange.respond(200, "application/json", status);

@@ -1,6 +1,7 @@
 package io.kvorum.volumebackup;
 
 import io.kvorum.files.Directories;
+import io.kvorum.http.client.ServerClient;
 import io.kvorum.kubelet.VolumeHost;
 import io.kvorum.model.task.Threads;
 import io.kvorum.restic.BackupFailed;
@@ -11,6 +12,7 @@ import io.kvorum.restic.ServerCall;
 import io.kvorum.restic.job.NodeJob;
 import io.kvorum.restic.job.VolumeResult;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,7 +96,7 @@ final class RunningJob {
         List<String> failures = new ArrayList<>();
         for (String url : serverUrls) {
             var server = new ServerCall(
-                    url + NodeJob.PATH + "?job=" + id, environment.tls().get().getSocketFactory());
+                    new ServerClient(URI.create(url), environment.tls().get()), NodeJob.PATH + "?job=" + id);
             NodeJob job;
             try {
                 job = server.get(NodeJob.class);

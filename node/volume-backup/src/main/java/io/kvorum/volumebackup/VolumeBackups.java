@@ -2,10 +2,10 @@ package io.kvorum.volumebackup;
 
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.kubelet.VolumeHost;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.restic.RepositoryFiles;
-import io.kvorum.restic.ServerCall;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ public final class VolumeBackups implements Endpoint, AutoCloseable {
             return;
         }
         RunningJob job = find(id, server, exchange.query().strictFlag("backup"));
-        ServerCall.respond(exchange, Map.of("progress", job.progress(), "error", job.failure()));
+        ServerJson.respond(exchange, 200, Map.of("progress", job.progress(), "error", job.failure()));
     }
 
     /** A new job replaces the previous one, whose server has given up on it. */

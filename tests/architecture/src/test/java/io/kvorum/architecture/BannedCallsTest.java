@@ -1,5 +1,7 @@
 package io.kvorum.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -83,6 +85,36 @@ class BannedCallsTest {
                 .should()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("io.fabric8.kubernetes.client.utils.Serialization")
+                .check(product);
+    }
+
+    /** The exceptions call other programs or a registry mirror, or act as Kubernetes clients. */
+    @Test
+    void kvorumsServersAreCalledOnlyThroughServerClient() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(
+                        "io.kvorum.http.client",
+                        "io.kvorum.client",
+                        "io.kvorum.apiserver.proxy",
+                        "io.kvorum.snapshot.s3",
+                        "io.kvorum.testcluster..")
+                .and()
+                .haveNameNotMatching(".*\\.(JsonCalls|ReceiverClient|PeerMirrors|TrainingClient)(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("java\\.net\\.http\\.HttpClient|javax?\\.net\\.(ssl\\.)?(Https?)?URLConnection")
+                .because("ServerClient has the deadlines, bounds and errors for calls to Kvorum's servers")
+                .check(product);
+    }
+
+    @Test
+    void onlyMainChangesTheDefaultSocketFactory() {
+        noClasses()
+                .that()
+                .haveNameNotMatching("io\\.kvorum\\.(cli\\.Main|http\\.client\\.ServerClient)")
+                .should()
+                .callMethodWhere(target(nameMatching("setDefaultSSLSocketFactory|deferDefaultSocketFactory")))
                 .check(product);
     }
 

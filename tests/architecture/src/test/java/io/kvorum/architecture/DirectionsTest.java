@@ -229,6 +229,7 @@ class DirectionsTest {
                         "process",
                         "files",
                         "pki",
+                        "http",
                         "secretsencryption",
                         "certificates",
                         "snapshots",

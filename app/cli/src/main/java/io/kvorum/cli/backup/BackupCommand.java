@@ -10,7 +10,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** {@code backup}: backs up and restores the whole site. */
 @Command(
@@ -53,7 +52,7 @@ public final class BackupCommand implements Runnable {
 
         @Override
         public Integer call() {
-            return flags.output().backups(flags.send(flags.request("save", name)), true);
+            return flags.output().backups(flags.send("save", name), true);
         }
     }
 
@@ -83,7 +82,7 @@ public final class BackupCommand implements Runnable {
                     .backups(
                             flags.namesTargetAndToken()
                                     ? flags.offline(s3, target -> target.list(name))
-                                    : flags.send(flags.request("list", name)),
+                                    : flags.send("list", name),
                             !name.isEmpty());
         }
     }
@@ -105,7 +104,7 @@ public final class BackupCommand implements Runnable {
 
         @Override
         public Integer call() {
-            JsonNode result = flags.send(flags.request("verify", name));
+            JsonNode result = flags.send("verify", name);
             return flags.output().sentences(result, result.path("problems").isEmpty() ? "is intact" : "was checked");
         }
     }
@@ -133,12 +132,11 @@ public final class BackupCommand implements Runnable {
 
         @Override
         public Integer call() {
-            ObjectNode request = flags.request("prune", name).put("dryRun", isDryRun);
-            if (retention != null) {
-                flags.require(retention >= 0, "--retention must not be negative");
-                request.put("retention", retention);
-            }
-            return flags.output().sentences(flags.send(request), isDryRun ? "would be deleted" : "was deleted");
+            flags.require(retention == null || retention >= 0, "--retention must not be negative");
+            return flags.output()
+                    .sentences(
+                            flags.send("prune", name, isDryRun, retention, null),
+                            isDryRun ? "would be deleted" : "was deleted");
         }
     }
 }

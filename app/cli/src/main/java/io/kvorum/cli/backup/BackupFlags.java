@@ -1,7 +1,9 @@
 package io.kvorum.cli.backup;
 
+import io.kvorum.backups.BackupRequest;
 import io.kvorum.backups.Backups;
 import io.kvorum.backups.OfflineTarget;
+import io.kvorum.backups.restore.RestoreOrder;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.backups.storage.Targets;
 import io.kvorum.cli.options.NodeSettings;
@@ -28,8 +30,6 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.PicocliException;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /** The flags of all {@code backup} subcommands, and their access to the server or a target. */
 final class BackupFlags {
@@ -76,19 +76,22 @@ final class BackupFlags {
             description = "Output format: table, json or yaml.")
     private String format;
 
-    ObjectNode request(String operation, String name) {
-        var _ = output(); // Rejects an invalid format before anything changes.
-        return JsonMapper.shared()
-                .createObjectNode()
-                .put("operation", operation)
-                .put("name", name)
-                .put("target", target.isEmpty() ? "" : target().text());
+    JsonNode send(String operation, String name) {
+        return send(operation, name, false, null, null);
     }
 
-    JsonNode send(ObjectNode request) {
+    JsonNode send(
+            String operation,
+            String name,
+            boolean isDryRun,
+            @Nullable Integer retention,
+            @Nullable RestoreOrder order) {
+        var _ = output(); // Rejects an invalid format before anything changes.
+        var request =
+                new BackupRequest(operation, name, target.isEmpty() ? "" : target().text(), isDryRun, retention, order);
         return SnapshotClient.of(dataDir, server, givenToken().orElse(null))
                 .at(Backups.PATH, "backups")
-                .ask(request, (step, _) -> output().progress(step));
+                .ask(request, JsonNode.class, (step, _) -> output().progress(step));
     }
 
     boolean namesTargetAndToken() {

@@ -20,7 +20,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** {@code backup restore}: restores volumes into the running cluster, or the whole site on this host. */
 @Command(
@@ -94,7 +93,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
         boolean isForVolumes = !claims.isEmpty() || node != null || !toNode.isEmpty() || !toClaim.isEmpty();
         if (cancels) {
             flags.require(!isForVolumes && !isDryRun, "--cancel applies to all restores, and has no dry run");
-            return output.restores(flags.send(flags.request("cancel", "")), "These restores are cancelled.");
+            return output.restores(flags.send("cancel", ""), "These restores are cancelled.");
         }
         if (!isForVolumes) {
             return output.restores(flags.offline(s3, this::restoreSite), isDryRun ? UNCHANGED : NEXT_STEPS);
@@ -102,9 +101,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
         flags.require(nodes.isEmpty() && !resets, "--map and --cluster-reset apply only to a whole site");
         RestoreOrder order = flags.parsed(
                 () -> new RestoreOrder(name, claims, Objects.requireNonNullElse(node, ""), toNode, toClaim, replaces));
-        JsonNode result = flags.send(flags.request("restore", name)
-                .put("dryRun", isDryRun)
-                .set("order", JsonMapper.shared().valueToTree(order)));
+        JsonNode result = flags.send("restore", name, isDryRun, null, order);
         return output.restores(
                 result,
                 isDryRun

@@ -72,10 +72,7 @@ public final class DoctorCommand implements Callable<Integer> {
         // A default from the configuration file must not override the flag of the running process.
         boolean isSelected = spec.commandLine().getParseResult().hasMatchedOption("--data-dir");
         NodeConfiguration configuration = NodeConfiguration.find(isSelected ? dataDir : null, clock.instant());
-        Facts facts;
-        try (var gatherer = new FactGatherer(configuration.node(), clock)) {
-            facts = gatherer.gather();
-        }
+        Facts facts = new FactGatherer(configuration.node(), clock).gather();
         DoctorReport report = DoctorReport.of(clock.instant(), facts, addresses);
         PrintWriter out = spec.commandLine().getOut();
         out.print(format.equals("json") ? report.json().toPrettyString() + "\n" : report.text());

@@ -1,5 +1,6 @@
 package io.kvorum.cli.snapshot;
 
+import io.kvorum.snapshots.SnapshotMessages.Result;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,9 +10,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** {@code etcd-snapshot delete}. */
 @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete snapshots by name.")
@@ -27,13 +25,12 @@ final class SnapshotDeleteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ObjectNode request = flags.request("delete");
-        ArrayNode wanted = request.putArray("name");
-        names.forEach(wanted::add);
-        JsonNode result = flags.ask(request, spec.commandLine().getErr());
+        Result result = flags.ask(
+                flags.request("delete", names, null, null),
+                Result.class,
+                spec.commandLine().getErr());
         PrintWriter out = spec.commandLine().getOut();
-        List<String> deleted = new ArrayList<>();
-        result.path("deleted").forEach(each -> deleted.add(each.asString()));
+        List<String> deleted = result.deleted();
         deleted.forEach(each -> out.println("Snapshot " + each + " deleted."));
         out.flush();
         PrintWriter err = spec.commandLine().getErr();
@@ -41,7 +38,7 @@ final class SnapshotDeleteCommand implements Callable<Integer> {
                 .filter(each -> !deleted.contains(each))
                 .forEach(each -> err.println("no snapshot is named " + each));
         err.flush();
-        int bucket = SnapshotFlags.bucketOutcome(result, err);
+        int bucket = SnapshotFlags.bucketOutcome(result.bucketFailure(), err);
         return deleted.containsAll(names) ? bucket : 1;
     }
 }

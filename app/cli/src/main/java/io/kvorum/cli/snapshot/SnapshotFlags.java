@@ -6,7 +6,7 @@ import io.kvorum.server.config.ConfigurationFiles;
 import io.kvorum.server.config.SnapshotSettingsReader;
 import io.kvorum.snapshots.S3Options;
 import io.kvorum.snapshots.SnapshotClient;
-import io.kvorum.snapshots.SnapshotEndpoint;
+import io.kvorum.snapshots.SnapshotMessages;
 import io.kvorum.snapshots.SnapshotOperationFailed;
 import io.kvorum.snapshots.restore.BucketDownload;
 import io.kvorum.snapshots.restore.LocalSnapshots;
@@ -17,14 +17,13 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Flags shared by all {@code etcd-snapshot} subcommands, with K3s's names. */
 final class SnapshotFlags {
@@ -90,23 +89,15 @@ final class SnapshotFlags {
     private @Nullable Path config;
 
     /** Builds a request that includes the snapshot directory, if one is set. */
-    ObjectNode request(String operation) {
-        ObjectNode request = JsonMapper.shared().createObjectNode().put("operation", operation);
-        if (directory != null) {
-            request.put("dir", directory.toAbsolutePath().toString());
-        }
-        ObjectNode bucket = request.putObject("s3");
-        if (isForS3 != null) {
-            bucket.put("enabled", isForS3);
-        }
-        ObjectNode options = bucket.putObject("options");
-        s3.given().forEach(options::put);
-        return request;
+    SnapshotMessages.Request request(
+            String operation, List<String> names, @Nullable Boolean isCompressed, @Nullable Integer retention) {
+        String place = directory == null ? "" : directory.toAbsolutePath().toString();
+        return new SnapshotMessages.Request(
+                operation, place, new SnapshotMessages.S3(isForS3, s3.given()), names, isCompressed, retention);
     }
 
-    /** Prints any S3 error in the response, and returns the exit code. */
-    static int bucketOutcome(JsonNode answer, PrintWriter err) {
-        String failure = answer.path(SnapshotEndpoint.BUCKET_FAILURE).asString("");
+    /** Prints the S3 error, if any, and returns the exit code. */
+    static int bucketOutcome(String failure, PrintWriter err) {
         if (failure.isEmpty()) {
             return 0;
         }
@@ -115,8 +106,8 @@ final class SnapshotFlags {
         return 1;
     }
 
-    JsonNode ask(ObjectNode request, PrintWriter err) {
-        return SnapshotClient.of(dataDir, server, token()).ask(request, new ProgressLine(err)::show);
+    <T> T ask(Object request, Class<T> result, PrintWriter err) {
+        return SnapshotClient.of(dataDir, server, token()).ask(request, result, new ProgressLine(err)::show);
     }
 
     /** Returns the snapshots on this host, without contacting a server. */

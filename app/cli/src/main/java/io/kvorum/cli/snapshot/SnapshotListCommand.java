@@ -1,6 +1,7 @@
 package io.kvorum.cli.snapshot;
 
 import io.kvorum.cli.options.OutputFormat;
+import io.kvorum.snapshots.SnapshotEndpoint;
 import io.kvorum.snapshots.SnapshotObjects;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -31,7 +32,10 @@ final class SnapshotListCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         OutputFormat chosen = output.format();
-        JsonNode list = flags.ask(flags.request("list"), spec.commandLine().getErr());
+        JsonNode list = flags.ask(
+                flags.request("list", List.of(), null, null),
+                JsonNode.class,
+                spec.commandLine().getErr());
         PrintWriter out = spec.commandLine().getOut();
         switch (chosen) {
             case TABLE -> table(list, out);
@@ -43,7 +47,9 @@ final class SnapshotListCommand implements Callable<Integer> {
                 .flatMap(each -> SnapshotObjects.warning(each).stream())
                 .distinct()
                 .forEach(spec.commandLine().getErr()::println);
-        return SnapshotFlags.bucketOutcome(list, spec.commandLine().getErr());
+        return SnapshotFlags.bucketOutcome(
+                list.path(SnapshotEndpoint.BUCKET_FAILURE).asString(""),
+                spec.commandLine().getErr());
     }
 
     private static void table(JsonNode list, PrintWriter out) {

@@ -1,15 +1,15 @@
 package io.kvorum.cli.snapshot;
 
+import io.kvorum.snapshots.SnapshotMessages.Result;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** The command {@code etcd-snapshot prune}. */
 @Command(
@@ -34,17 +34,14 @@ final class SnapshotPruneCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ObjectNode request = flags.request("prune");
-        if (name != null) {
-            request.putArray("name").add(name);
-        }
-        if (retention != null) {
-            request.put("retention", retention);
-        }
-        JsonNode result = flags.ask(request, spec.commandLine().getErr());
+        Result result = flags.ask(
+                flags.request("prune", Stream.ofNullable(name).toList(), null, retention),
+                Result.class,
+                spec.commandLine().getErr());
         PrintWriter out = spec.commandLine().getOut();
-        result.path("deleted").forEach(each -> out.println("Snapshot " + each.asString() + " deleted."));
+        result.deleted().forEach(each -> out.println("Snapshot " + each + " deleted."));
         out.flush();
-        return SnapshotFlags.bucketOutcome(result, spec.commandLine().getErr());
+        return SnapshotFlags.bucketOutcome(
+                result.bucketFailure(), spec.commandLine().getErr());
     }
 }

@@ -3,6 +3,8 @@ package io.kvorum.cli.snapshot;
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.server.host.Logging;
 import io.kvorum.server.store.BundleRestore;
+import io.kvorum.snapshots.SnapshotMessages.RestoreRequest;
+import io.kvorum.snapshots.SnapshotMessages.RestoreResult;
 import io.kvorum.snapshots.SnapshotOperationFailed;
 import io.kvorum.snapshots.restore.Bundle;
 import io.kvorum.snapshots.restore.ResolvedSnapshot;
@@ -19,7 +21,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** {@code etcd-snapshot restore}: restores a bundle on a new host, or one namespace. {@code --dry-run} changes nothing. */
 @Command(
@@ -66,22 +67,21 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     }
 
     private int restoreNamespace(String wanted) {
-        ObjectNode request = flags.request("restore-namespace");
+
         PrintWriter err = spec.commandLine().getErr();
-        JsonNode result;
+        RestoreResult result;
         try (ResolvedSnapshot found = flags.find(snapshot, err)) {
-            request.put("file", found.file().toAbsolutePath().toString())
-                    .put("namespace", wanted)
-                    .put("dryRun", isDryRun);
-            result = flags.ask(request, err);
+            var request = new RestoreRequest(
+                    "restore-namespace", found.file().toAbsolutePath().toString(), wanted, isDryRun);
+            result = flags.ask(request, RestoreResult.class, err);
         }
         PrintWriter out = spec.commandLine().getOut();
         String done = isDryRun ? "would be created" : "created";
-        result.path("created").forEach(each -> out.println(each.asString() + " " + done));
-        result.path("present").forEach(each -> out.println(each.asString() + " already exists"));
-        result.path("failed").forEach(each -> out.println(each.asString()));
+        result.created().forEach(each -> out.println(each + " " + done));
+        result.present().forEach(each -> out.println(each + " already exists"));
+        result.failed().forEach(out::println);
         out.flush();
-        return result.path("failed").isEmpty() ? 0 : 1;
+        return result.failed().isEmpty() ? 0 : 1;
     }
 
     private int restoreBundle(Path file) {

@@ -3,19 +3,19 @@ package io.kvorum.cli.snapshot;
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.pki.EnvelopeKey;
 import io.kvorum.server.store.BundleRestore;
+import io.kvorum.snapshots.SnapshotMessages.Result;
 import io.kvorum.snapshots.restore.Bundle;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /** {@code etcd-snapshot save}. */
 @Command(name = "save", mixinStandardHelpOptions = true, description = "Save a snapshot now and verify it.")
@@ -57,31 +57,27 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Optional<EnvelopeKey> closing = bundle == null ? Optional.empty() : Optional.of(seal.toClose());
-        ObjectNode request = flags.request("save");
-        if (name != null) {
-            request.putArray("name").add(name);
-        }
-        if (isCompressed != null) {
-            request.put("compress", isCompressed);
-        }
-        if (retention != null) {
-            request.put("retention", retention);
-        }
-        JsonNode result = flags.ask(request, spec.commandLine().getErr());
+        Result result = flags.ask(
+                flags.request("save", Stream.ofNullable(name).toList(), isCompressed, retention),
+                Result.class,
+                spec.commandLine().getErr());
         PrintWriter out = spec.commandLine().getOut();
-        result.path("created").forEach(each -> out.println("Snapshot " + each.asString() + " saved."));
-        result.path("deleted").forEach(each -> out.println("Snapshot " + each.asString() + " deleted."));
-        result.optional("warning").ifPresent(text -> spec.commandLine().getErr().println(text.asString()));
+        result.created().forEach(each -> out.println("Snapshot " + each + " saved."));
+        result.deleted().forEach(each -> out.println("Snapshot " + each + " deleted."));
+        if (!result.warning().isEmpty()) {
+            spec.commandLine().getErr().println(result.warning());
+        }
         if (bundle != null && closing.isPresent()) {
             new Bundle(bundle)
                     .write(
-                            Path.of(result.path("file").asString("")),
+                            Path.of(result.file()),
                             flags.tokenText(),
                             BundleRestore.directories(NodeSettings.CONFIG_FILE, flags.dataDir()),
                             closing.get());
             out.println("Bundle " + bundle + " written.");
         }
         out.flush();
-        return SnapshotFlags.bucketOutcome(result, spec.commandLine().getErr());
+        return SnapshotFlags.bucketOutcome(
+                result.bucketFailure(), spec.commandLine().getErr());
     }
 }

@@ -88,7 +88,7 @@ public final class VolumeCommand implements Runnable {
         @Override
         void run(VolumeClient client, PrintWriter out) {
             OutputFormat format = OutputFormat.of(output);
-            JsonNode volumes = client.call("list", Map.of());
+            JsonNode volumes = client.call("list", Map.of(), JsonNode.class);
             if (format != OutputFormat.TABLE || volumes.isEmpty()) {
                 out.println(format == OutputFormat.TABLE ? "No replicated volumes." : format.text(volumes));
                 return;
@@ -119,7 +119,7 @@ public final class VolumeCommand implements Runnable {
 
         @Override
         void run(VolumeClient client, PrintWriter out) {
-            out.println(client.call("verify", Map.of("volume", claim)).asString());
+            out.println(client.call("verify", Map.of("volume", claim), String.class));
         }
     }
 
@@ -143,9 +143,9 @@ public final class VolumeCommand implements Runnable {
         @Override
         void run(VolumeClient client, PrintWriter out) {
             out.println(client.call(
-                            "promote",
-                            Map.of("volume", claim, "node", node, "acceptDataLoss", Boolean.toString(acceptsLoss)))
-                    .asString());
+                    "promote",
+                    Map.of("volume", claim, "node", node, "acceptDataLoss", Boolean.toString(acceptsLoss)),
+                    String.class));
         }
     }
 
@@ -167,11 +167,10 @@ public final class VolumeCommand implements Runnable {
 
         @Override
         void run(VolumeClient client, PrintWriter out) throws InterruptedException {
-            String previous = client.call("migrate", Map.of("volume", claim, "class", storageClass))
-                    .asString();
+            String previous = client.call("migrate", Map.of("volume", claim, "class", storageClass), String.class);
             out.println("Migrating " + claim + ". The cluster continues if this command is interrupted.");
             long start = System.nanoTime();
-            while (!client.call("migrated", Map.of("volume", previous)).asBoolean()) {
+            while (!client.call("migrated", Map.of("volume", previous), Boolean.class)) {
                 if (System.nanoTime() - start > DEADLINE.toNanos()) {
                     throw new OperatorError("the migration has not finished; see k3s volume list");
                 }

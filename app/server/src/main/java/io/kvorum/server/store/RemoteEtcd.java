@@ -4,12 +4,12 @@ import io.kvorum.externaletcd.ExternalEtcd;
 import io.kvorum.externaletcd.ExternalEtcdConfig;
 import io.kvorum.files.ChecksummedFile;
 import io.kvorum.files.Directories;
+import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.RemoteMembership;
 import io.kvorum.membership.ServerJoin;
-import io.kvorum.membership.SupervisorClient;
-import io.kvorum.membership.SupervisorRejected;
+import io.kvorum.membership.TrustedCluster;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.UrlHost;
@@ -25,6 +25,7 @@ import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshots.UnsupportedSnapshots;
 import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.ClusterApi;
+import io.kvorum.supervisor.MemberList;
 import io.kvorum.supervisor.ServerComponent;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -32,7 +33,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -41,8 +41,6 @@ import javax.net.ssl.KeyManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** The embedded etcd of other servers, for {@code --disable-etcd}. This server stores none of the cluster's objects. */
 public final class RemoteEtcd implements ServerStore {
@@ -128,16 +126,15 @@ public final class RemoteEtcd implements ServerStore {
 
     /** Queries {@code --server}, because the members may have changed while this server was off. */
     private Optional<String> currentEndpoints(ServerToken token) {
-        try (SupervisorClient client =
-                SupervisorClient.connect(Objects.requireNonNull(config.cluster().server()), token.as("server"))) {
-            JsonNode members = JsonMapper.shared()
-                    .readTree(client.get("/db/info", Map.of()))
-                    .path("members");
-            return Optional.of(members.valueStream()
-                    .flatMap(member -> member.path("clientURLs").valueStream())
-                    .map(JsonNode::asString)
+        try {
+            MemberList list = TrustedCluster.find(
+                            Objects.requireNonNull(config.cluster().server()), token.as("server"))
+                    .client()
+                    .get(MemberList.PATH, MemberList.class);
+            return Optional.of(list.members().stream()
+                    .flatMap(member -> member.clientUrls().stream())
                     .collect(Collectors.joining(",")));
-        } catch (IOException | SupervisorRejected e) {
+        } catch (ServerRequestFailed e) {
             LOG.atDebug().setCause(e).log("failed to list the etcd members");
             return Optional.empty();
         }

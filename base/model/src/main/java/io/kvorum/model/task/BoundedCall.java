@@ -8,7 +8,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -16,8 +15,6 @@ import org.slf4j.LoggerFactory;
  * slow responses. Thread-safe.
  */
 public final class BoundedCall<T> {
-    private static final Logger LOG = LoggerFactory.getLogger(BoundedCall.class);
-
     private final FutureTask<T> task;
     private final Duration limit;
     private final long startNanos = System.nanoTime();
@@ -54,7 +51,11 @@ public final class BoundedCall<T> {
         try {
             return Optional.of(await(time.compareTo(limit) < 0 ? time : limit));
         } catch (ExecutionException e) {
-            LOG.atDebug().setCause(e.getCause()).log("continuing without the result of a call");
+            // Not a static field, because commands would start the logging framework for every request.
+            LoggerFactory.getLogger(BoundedCall.class)
+                    .atDebug()
+                    .setCause(e.getCause())
+                    .log("continuing without the result of a call");
             return Optional.empty();
         }
     }

@@ -2,10 +2,10 @@ package io.kvorum.backups.node;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.http.Exchange;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.FileEndpoint;
 import io.kvorum.restic.RepositoryFiles;
-import io.kvorum.restic.ServerCall;
 import io.kvorum.restic.job.NodeJob;
 import io.kvorum.restic.job.VolumeResult;
 import io.kvorum.supervisor.RequestRejected;
@@ -163,10 +163,11 @@ public final class NodeJobs {
                                                         "the volume's data is not in the target, or the server that stores it is down")))
                         .handle(exchange);
             } else if (exchange.method().equals("GET")) {
-                ServerCall.respond(exchange, grant.job());
+                ServerJson.respond(exchange, 200, grant.job());
             } else {
-                ServerCall.respond(
+                ServerJson.respond(
                         exchange,
+                        200,
                         grant.results()
                                 .offer(List.of(JsonMapper.shared().readValue(exchange.body(), VolumeResult[].class))));
             }

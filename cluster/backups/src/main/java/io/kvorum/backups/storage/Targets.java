@@ -2,6 +2,7 @@ package io.kvorum.backups.storage;
 
 import io.kvorum.files.Directories;
 import io.kvorum.http.Exchange;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.FileEndpoint;
 import io.kvorum.restic.RemoteFiles;
@@ -101,7 +102,7 @@ public final class Targets {
         if (exchange.query().first("operation").isPresent()) {
             new FileEndpoint(files).handle(exchange);
         } else {
-            ServerCall.respond(exchange, new Offer(host.name(), files.check()));
+            ServerJson.respond(exchange, 200, new Offer(host.name(), files.check()));
         }
     }
 

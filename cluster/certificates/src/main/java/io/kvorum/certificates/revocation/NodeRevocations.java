@@ -3,6 +3,7 @@ package io.kvorum.certificates.revocation;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.HttpsServer;
 import io.kvorum.http.QueryParameters;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.model.Revision;
 import io.kvorum.model.task.BackgroundTask;
@@ -16,7 +17,6 @@ import io.kvorum.supervisor.RequestRejected;
 import io.kvorum.supervisor.Route;
 import io.kvorum.supervisor.ServerComponent;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +31,6 @@ public final class NodeRevocations implements ServerComponent {
     static final String REVOKE = "/v1-k3s/node/revoke";
     static final String ALLOW = "/v1-k3s/node/allow";
     static final String SYNC = "/v1-k3s/node/sync";
-    static final String OTHER_SERVERS = "otherServers";
-    static final String UNBOUND_AGENTS = "unboundAgents";
 
     private static final Duration WATCH_TIMEOUT = Duration.ofMinutes(1);
 
@@ -113,9 +111,10 @@ public final class NodeRevocations implements ServerComponent {
             ObjectNode response = action.run(exchange.query());
             catchUp();
             store.flush();
-            membership.otherFullServers().forEach(response.putArray(OTHER_SERVERS)::add);
-            filter.unboundAgents().forEach(response.putObject(UNBOUND_AGENTS)::put);
-            exchange.respond(200, "application/json", response.toString().getBytes(StandardCharsets.UTF_8));
+            // The stored document with these fields is a RevocationClient.Response.
+            membership.otherFullServers().forEach(response.putArray("otherServers")::add);
+            filter.unboundAgents().forEach(response.putObject("unboundAgents")::put);
+            ServerJson.respond(exchange, 200, response);
         });
     }
 

@@ -1,25 +1,18 @@
 package io.kvorum.certificates.revocation;
 
-import io.kvorum.membership.SupervisorClient;
-import io.kvorum.membership.SupervisorRejected;
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.model.OperatorError;
-import io.kvorum.pki.ClusterCaTrustManager;
-import io.kvorum.pki.Identity;
-import io.kvorum.pki.Pem;
-import io.kvorum.pki.ReloadableKeyManager;
-import java.io.IOException;
+import io.kvorum.pki.Trust;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Revokes or allows a node as the local server's administrator, and has the other servers confirm it. Thread-safe. */
 public final class RevocationClient {
@@ -41,15 +34,19 @@ public final class RevocationClient {
             SortedMap<String, String> unboundAgents,
             SortedMap<String, String> unconfirmed) {}
 
-    private final URI server;
-    private final ReloadableKeyManager admin;
-    private final ClusterCaTrustManager trust;
+    /** A server's response: the stored revocation, and what this server knows. */
+    record Response(
+            SortedMap<String, String> secrets,
+            boolean hasMoreSecrets,
+            String joinToken,
+            List<String> otherServers,
+            SortedMap<String, String> unboundAgents) {}
+
+    private final ServerClient client;
 
     /** @param serverDirectory {@code <data-dir>/server} of a local server */
     public RevocationClient(Path serverDirectory, URI server) {
-        this.server = server;
-        this.admin = new ReloadableKeyManager(Identity.localAdmin(serverDirectory.resolve("tls")));
-        this.trust = new ClusterCaTrustManager(Pem.certificates(serverDirectory.resolve("tls/server-ca.crt")));
+        this.client = new ServerClient(server, Trust.forLocalAdmin(serverDirectory.resolve("tls")));
     }
 
     /** @param isForced true to revoke a name that the cluster does not know */
@@ -63,40 +60,27 @@ public final class RevocationClient {
     }
 
     private Result run(String path) {
-        JsonNode response;
+        Response response;
         try {
-            response = post(server, path, LIMIT);
-        } catch (IOException | SupervisorRejected | JacksonException e) {
-            boolean isFinal = e instanceof SupervisorRejected rejected && !rejected.isPassing();
-            throw new OperatorError(e.getMessage() + (isFinal ? "" : "; run the command again to complete it"), e);
+            response = client.send(ServerRequest.post(path).within(LIMIT)).read(Response.class);
+        } catch (ServerRequestFailed e) {
+            throw new OperatorError(
+                    e.getMessage() + (e.isPermanent() ? "" : "; run the command again to complete it"), e);
         }
-        SortedMap<String, String> unboundAgents = strings(response.path(NodeRevocations.UNBOUND_AGENTS));
+        SortedMap<String, String> unboundAgents = new TreeMap<>(response.unboundAgents());
         SortedMap<String, String> unconfirmed = new TreeMap<>();
-        for (JsonNode other : response.path(NodeRevocations.OTHER_SERVERS)) {
+        ServerRequest sync = ServerRequest.post(NodeRevocations.SYNC).within(SYNC_LIMIT);
+        for (String other : response.otherServers()) {
             try {
-                JsonNode confirmation = post(URI.create(other.asString()), NodeRevocations.SYNC, SYNC_LIMIT);
-                unboundAgents.putAll(strings(confirmation.path(NodeRevocations.UNBOUND_AGENTS)));
-            } catch (IOException | SupervisorRejected | JacksonException e) {
-                unconfirmed.put(other.asString(), String.valueOf(e.getMessage()));
+                unboundAgents.putAll(client.at(URI.create(other))
+                        .send(sync)
+                        .read(Response.class)
+                        .unboundAgents());
+            } catch (ServerRequestFailed e) {
+                unconfirmed.put(other, String.valueOf(e.getMessage()));
             }
         }
         return new Result(
-                strings(response.path(RevocationStore.SECRETS)),
-                response.has(RevocationStore.HAS_MORE_SECRETS),
-                response.path(RevocationStore.JOIN_TOKEN).asString(""),
-                unboundAgents,
-                unconfirmed);
-    }
-
-    private JsonNode post(URI target, String path, Duration limit) throws IOException {
-        try (var client = new SupervisorClient(List.of(target), Map.of(), trust, admin)) {
-            return JsonMapper.shared().readTree(client.post(path, Map.of(), new byte[0], limit));
-        }
-    }
-
-    private static SortedMap<String, String> strings(JsonNode object) {
-        SortedMap<String, String> strings = new TreeMap<>();
-        object.forEachEntry((key, value) -> strings.put(key, value.asString("")));
-        return strings;
+                response.secrets(), response.hasMoreSecrets(), response.joinToken(), unboundAgents, unconfirmed);
     }
 }

@@ -1,7 +1,7 @@
 package io.kvorum.membership.node;
 
+import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.membership.RetryingRequest;
-import io.kvorum.membership.SupervisorRejected;
 import java.util.concurrent.CountDownLatch;
 
 /** Retries a joining node's requests indefinitely. */
@@ -20,7 +20,7 @@ final class JoinRetry {
     <T> T until(String what, RetryingRequest.Request<T> request) throws InterruptedException {
         try {
             return requests.send(what, request);
-        } catch (SupervisorRejected | RetryingRequest.Unanswered e) {
+        } catch (ServerRequestFailed | RetryingRequest.Unanswered e) {
             throw new JoinRejected(String.valueOf(e.getMessage()), e);
         }
     }

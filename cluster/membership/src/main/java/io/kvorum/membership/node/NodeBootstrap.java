@@ -1,31 +1,28 @@
 package io.kvorum.membership.node;
 
-import io.kvorum.membership.SupervisorClient;
-import io.kvorum.membership.SupervisorRejected;
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.model.Bytes;
 import io.kvorum.pki.BackedUpFile;
 import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.CertificateRequest;
-import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.Trust;
 import io.kvorum.pki.revocation.NodeBinding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
@@ -40,7 +37,6 @@ import org.slf4j.LoggerFactory;
 public final class NodeBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(NodeBootstrap.class);
     private static final String PAGES = "/v1-k3s/";
-    private static final Duration SIGNING_LIMIT = Duration.ofSeconds(20);
 
     private final JoiningNode node;
     private final ServerToken token;
@@ -98,26 +94,25 @@ public final class NodeBootstrap {
         NodePassword.repair(
                 node.passwordFile(),
                 Files.exists(node.directory().resolve(kubelet().file() + ".crt")));
-        try (SupervisorClient client = client(null)) {
-            List<X509Certificate> clientAuthorities = clientAuthorities(client);
-            X509Certificate clients = clientAuthorities.getFirst();
-            X509Certificate servings = serverAuthorities.getFirst();
-            var kubelet = new ReloadableKeyManager(identity(client, kubelet(), clients, null));
-            return new NodeCredentials(
-                    kubelet,
-                    new ReloadableKeyManager(identity(client, kubeProxy(), clients, kubelet)),
-                    new ReloadableKeyManager(identity(client, controller(), clients, kubelet)),
-                    new ReloadableKeyManager(servingIdentity(client, servings, kubelet)),
-                    serverAuthorities,
-                    clientAuthorities);
-        }
+        ServerClient client = client(null);
+        List<X509Certificate> clientAuthorities = clientAuthorities(client);
+        X509Certificate clients = clientAuthorities.getFirst();
+        X509Certificate servings = serverAuthorities.getFirst();
+        var kubelet = new ReloadableKeyManager(identity(client, kubelet(), clients, null));
+        return new NodeCredentials(
+                kubelet,
+                new ReloadableKeyManager(identity(client, kubeProxy(), clients, kubelet)),
+                new ReloadableKeyManager(identity(client, controller(), clients, kubelet)),
+                new ReloadableKeyManager(servingIdentity(client, servings, kubelet)),
+                serverAuthorities,
+                clientAuthorities);
     }
 
-    private SupervisorClient client(@Nullable KeyManager identity) {
-        return new SupervisorClient(servers, Map.of(), new ClusterCaTrustManager(serverAuthorities), identity);
+    private ServerClient client(@Nullable KeyManager identity) {
+        return new ServerClient(servers, Trust.forServers(serverAuthorities, identity));
     }
 
-    private List<X509Certificate> clientAuthorities(SupervisorClient client) throws InterruptedException {
+    private List<X509Certificate> clientAuthorities(ServerClient client) throws InterruptedException {
         Path file = node.clientCa();
         List<X509Certificate> present = CertificateFile.read(file);
         boolean isOfThisCluster = !present.isEmpty()
@@ -127,8 +122,7 @@ public final class NodeBootstrap {
         if (isOfThisCluster) {
             return present;
         }
-        String pem =
-                new JoinRetry(closing).until("the client CA", () -> client.text(PAGES + "client-ca.crt", withToken()));
+        String pem = new JoinRetry(closing).until("the client CA", () -> page(withToken(client), "client-ca.crt"));
         CertificateFile.write(file, pem);
         return Pem.certificates(file);
     }
@@ -137,7 +131,7 @@ public final class NodeBootstrap {
      * Returns the serving certificate. A stored one lacks an address if the address has changed, or if the API servers use it too. The
      * node then requests another certificate once, but does not wait for a server.
      */
-    private Identity servingIdentity(SupervisorClient client, X509Certificate authority, KeyManager kubelet)
+    private Identity servingIdentity(ServerClient client, X509Certificate authority, KeyManager kubelet)
             throws InterruptedException {
         Leaf leaf = serving();
         var files = new NodeCertificateFiles(node.directory(), leaf.file());
@@ -152,7 +146,7 @@ public final class NodeBootstrap {
             Identity fresh = missing(client, leaf, kubelet);
             files.write(fresh);
             return fresh;
-        } catch (IOException | SupervisorRejected e) {
+        } catch (IOException e) {
             LOG.atWarn()
                     .addKeyValue("reason", e.getMessage())
                     .log("failed to request a serving certificate, starting with the stored one");
@@ -162,8 +156,7 @@ public final class NodeBootstrap {
     }
 
     /** @param kubelet the node's existing client certificate; null if it has none */
-    private Identity identity(
-            SupervisorClient client, Leaf leaf, X509Certificate authority, @Nullable KeyManager kubelet)
+    private Identity identity(ServerClient client, Leaf leaf, X509Certificate authority, @Nullable KeyManager kubelet)
             throws InterruptedException {
         var files = new NodeCertificateFiles(node.directory(), leaf.file());
         Optional<Identity> present = files.present(authority, leaf.commonName(), leaf.names(), clock.instant());
@@ -184,21 +177,19 @@ public final class NodeBootstrap {
      * Requests a missing certificate with the token, or with the kubelet's client certificate if the token is rejected. A node whose
      * address changed needs a certificate long after it joined, when its token may have expired or been rotated.
      */
-    private Identity missing(SupervisorClient client, Leaf leaf, @Nullable KeyManager kubelet) throws IOException {
+    private Identity missing(ServerClient client, Leaf leaf, @Nullable KeyManager kubelet) throws IOException {
         try {
-            return signed(client, leaf, withToken());
-        } catch (SupervisorRejected rejection) {
+            return signed(withToken(client), leaf);
+        } catch (ServerRequestFailed rejection) {
             if (kubelet == null || !isOfCaller(rejection)) {
                 throw rejection;
             }
-            try (SupervisorClient known = client(kubelet)) {
-                return signed(known, leaf, new TreeMap<>());
-            }
+            return signed(client(kubelet), leaf);
         }
     }
 
     /** Returns true if other credentials may succeed. */
-    private static boolean isOfCaller(SupervisorRejected rejection) {
+    private static boolean isOfCaller(ServerRequestFailed rejection) {
         return rejection.status() == 401 || rejection.status() == 403;
     }
 
@@ -206,15 +197,16 @@ public final class NodeBootstrap {
      * Generates a key and asks a server to sign a certificate for it. The private key stays on the node; the server sees only the
      * certificate request.
      */
-    private Identity signed(SupervisorClient client, Leaf leaf, SortedMap<String, String> headers) throws IOException {
+    private Identity signed(ServerClient client, Leaf leaf) throws IOException {
         KeyPair keys = CertificateAuthority.newKeys();
-        headers.put("k3s-Node-Name", node.name());
-        headers.put(NodeBinding.HEADER, "true");
-        headers.put("k3s-Node-Password", NodePassword.ensure(node.passwordFile()));
-        headers.put("k3s-Node-IP", String.join(",", node.addresses()));
-        byte[] pem = client.post(
-                PAGES + leaf.page(), headers, CertificateRequest.of(keys, leaf.commonName()), SIGNING_LIMIT);
-        var identity = new Identity(keys.getPrivate(), Pem.certificatesIn(new String(pem, StandardCharsets.UTF_8)));
+        Bytes body = Bytes.wrap(CertificateRequest.of(keys, leaf.commonName()));
+        ServerRequest request = ServerRequest.post(PAGES + leaf.page(), "application/octet-stream", body)
+                .header("k3s-Node-Name", node.name())
+                .header(NodeBinding.HEADER, "true")
+                .header("k3s-Node-Password", NodePassword.ensure(node.passwordFile()))
+                .header("k3s-Node-IP", String.join(",", node.addresses()));
+        var identity = new Identity(
+                keys.getPrivate(), Pem.certificatesIn(client.send(request).text()));
         if (!NodeCertificateFiles.holds(identity.certificate(), leaf.names())) {
             LOG.atWarn()
                     .addKeyValue("address", leaf.names())
@@ -223,34 +215,35 @@ public final class NodeBootstrap {
         return identity;
     }
 
-    private SortedMap<String, String> withToken() {
-        SortedMap<String, String> headers = new TreeMap<>();
-        headers.put("Authorization", token.authorization());
-        return headers;
+    private ServerClient withToken(ServerClient client) {
+        return client.authorizedBy(token.authorization());
+    }
+
+    private static String page(ServerClient client, String name) throws IOException {
+        return client.send(ServerRequest.get(PAGES + name)).text();
     }
 
     /** Fetches the settings, or uses the cached ones if no server responds. */
     public ClusterSettings settings(NodeCredentials credentials) throws InterruptedException {
-        try (SupervisorClient client = client(credentials.kubelet())) {
-            Optional<ClusterSettings> kept = lastSettings(node);
-            if (kept.isPresent()) {
-                return refreshed(client, kept.get());
-            }
-            String document = new JoinRetry(closing)
-                    .until("the cluster's settings", () -> client.text(PAGES + "config", withToken()));
-            ClusterSettings settings = ClusterSettings.parse(document);
-            settingsFile(node).write(document);
-            return settings;
+        ServerClient client = client(credentials.kubelet());
+        Optional<ClusterSettings> kept = lastSettings(node);
+        if (kept.isPresent()) {
+            return refreshed(client, kept.get());
         }
+        String document =
+                new JoinRetry(closing).until("the cluster's settings", () -> page(withToken(client), "config"));
+        ClusterSettings settings = ClusterSettings.parse(document);
+        settingsFile(node).write(document);
+        return settings;
     }
 
-    private ClusterSettings refreshed(SupervisorClient client, ClusterSettings kept) {
+    private ClusterSettings refreshed(ServerClient client, ClusterSettings kept) {
         try {
-            String document = client.text(PAGES + "config", Map.of());
+            String document = page(client, "config");
             ClusterSettings settings = ClusterSettings.parse(document);
             cache(document);
             return settings;
-        } catch (IOException | SupervisorRejected | IllegalArgumentException notNow) {
+        } catch (IOException | IllegalArgumentException notNow) {
             LOG.atWarn()
                     .addKeyValue("why", notNow.getMessage())
                     .log("failed to fetch the cluster settings from any server, starting with the cached settings");
@@ -284,12 +277,12 @@ public final class NodeBootstrap {
      * Renews the certificates that expire soon, and client certificates that are not bound to this node. New handshakes use the new ones.
      *
      * @return the number renewed
-     * @throws IOException if no server responds
-     * @throws SupervisorRejected if a server rejects the request
+     * @throws IOException if no server responds, or one rejects the request
      */
     int renew(NodeCredentials credentials) throws IOException {
         int renewed = 0;
-        try (SupervisorClient client = client(credentials.kubelet())) {
+        ServerClient client = client(credentials.kubelet());
+        try {
             renewed += renew(client, kubeProxy(), credentials.kubeProxy(), true);
             renewed += renew(client, controller(), credentials.controller(), true);
             // After a revocation, an unbound shared certificate works only next to an unbound kubelet certificate.
@@ -317,7 +310,7 @@ public final class NodeBootstrap {
         return NodeBinding.of(identity.certificate()).isPresent();
     }
 
-    private int renew(SupervisorClient client, Leaf leaf, ReloadableKeyManager shown, boolean needsBinding)
+    private int renew(ServerClient client, Leaf leaf, ReloadableKeyManager shown, boolean needsBinding)
             throws IOException {
         boolean isDue = (isServingOutdated && leaf.equals(serving()))
                 || NodeCertificateFiles.isDue(shown.identity(), clock.instant());
@@ -341,14 +334,14 @@ public final class NodeBootstrap {
      * Requests a renewed certificate. Authenticates with the current certificate first, so that renewal also works after a token
      * rotation.
      */
-    private Identity renewed(SupervisorClient client, Leaf leaf) throws IOException {
+    private Identity renewed(ServerClient client, Leaf leaf) throws IOException {
         try {
-            return signed(client, leaf, new TreeMap<>());
-        } catch (SupervisorRejected rejection) {
+            return signed(client, leaf);
+        } catch (ServerRequestFailed rejection) {
             if (!isOfCaller(rejection)) {
                 throw rejection;
             }
-            return signed(client, leaf, withToken());
+            return signed(withToken(client), leaf);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.kvorum.membership.node;
 
-import io.kvorum.membership.SupervisorRejected;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.pki.PkiException;
 import java.io.IOException;
@@ -17,12 +16,7 @@ public final class NodeCertificateRenewal implements AutoCloseable {
         this.task = BackgroundTask.named("node-certificate-renewal")
                 .every(CHECK_INTERVAL)
                 .backoff(Duration.ofSeconds(5), CHECK_INTERVAL)
-                .expecting(
-                        IOException.class,
-                        UncheckedIOException.class,
-                        SupervisorRejected.class,
-                        JoinRejected.class,
-                        PkiException.class)
+                .expecting(IOException.class, UncheckedIOException.class, JoinRejected.class, PkiException.class)
                 .uninterruptible()
                 .build(() -> enrolment.renew(credentials));
     }

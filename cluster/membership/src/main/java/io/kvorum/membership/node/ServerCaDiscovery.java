@@ -1,7 +1,6 @@
 package io.kvorum.membership.node;
 
-import io.kvorum.membership.SupervisorClient;
-import io.kvorum.pki.InsecureTrustManager;
+import io.kvorum.membership.TrustedCluster;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.ServerToken;
 import java.io.IOException;
@@ -10,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
@@ -73,12 +71,10 @@ public final class ServerCaDiscovery {
     }
 
     private String ask() throws IOException {
-        try (var client = new SupervisorClient(List.of(node.server()), Map.of(), new InsecureTrustManager(), null)) {
-            String pem = client.text("/cacerts", Map.of());
-            if (Pem.certificatesIn(pem).isEmpty()) {
-                throw new JoinRejected(node.server() + " responded, but is not a cluster server");
-            }
-            return pem;
+        String pem = TrustedCluster.unverifiedCa(node.server());
+        if (Pem.certificatesIn(pem).isEmpty()) {
+            throw new JoinRejected(node.server() + " responded, but is not a cluster server");
         }
+        return pem;
     }
 }

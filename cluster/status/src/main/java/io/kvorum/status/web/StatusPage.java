@@ -3,6 +3,7 @@ package io.kvorum.status.web;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.LocalCall;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.status.ClusterStatus;
 import io.kvorum.status.web.Grants.Issued;
@@ -116,7 +117,8 @@ public final class StatusPage implements ServerComponent {
 
     private void link(Exchange exchange) throws IOException {
         Issued code = handlers().sessions().createLink(exchange);
-        send(exchange, 200, expiring(code.expires()).put("url", server + PATH + "#code=" + code.secret()));
+        ServerJson.respond(
+                exchange, 200, expiring(code.expires()).put("url", server + PATH + "#code=" + code.secret()));
     }
 
     private void session(Exchange exchange) throws IOException {
@@ -125,13 +127,13 @@ public final class StatusPage implements ServerComponent {
             exchange.respond(204).close();
         } else {
             Issued session = handlers().sessions().open(exchange);
-            send(exchange, 200, expiring(session.expires()).put("session", session.secret()));
+            ServerJson.respond(exchange, 200, expiring(session.expires()).put("session", session.secret()));
         }
     }
 
     private void data(Exchange exchange) throws IOException {
         ObjectNode data = handlers().data().read(handlers().sessions().requireViewer(exchange));
-        send(exchange, 200, data.put("now", clock.millis()).set("history", history.json()));
+        ServerJson.respond(exchange, 200, data.put("now", clock.millis()).set("history", history.json()));
     }
 
     private synchronized Handlers handlers() {
@@ -166,13 +168,9 @@ public final class StatusPage implements ServerComponent {
         }
         ObjectNode status =
                 JsonMapper.shared().createObjectNode().put("kind", "Status").put("apiVersion", "v1");
-        send(
+        ServerJson.respond(
                 exchange,
                 code,
                 status.put("status", "Failure").put("message", message).put("code", code));
-    }
-
-    private static void send(Exchange exchange, int code, ObjectNode body) throws IOException {
-        exchange.respond(code, "application/json", JsonMapper.shared().writeValueAsBytes(body));
     }
 }

@@ -1,9 +1,9 @@
 package io.kvorum.status.doctor.probe;
 
+import io.kvorum.http.client.ServerResponse;
 import io.kvorum.status.doctor.facts.Peer;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -27,21 +27,20 @@ final class ClockProbe {
      * Measures the node's clock offset. Kubelets and servers of earlier releases reject the request, but their Date header gives the
      * time with a precision of one second.
      */
-    static Peer.ClockOffset measure(ClusterClient client, URI node, InstantSource clock)
-            throws IOException, InterruptedException {
+    static Peer.ClockOffset measure(ClusterClient client, URI node, InstantSource clock) throws IOException {
         List<Peer.ClockOffset> samples = new ArrayList<>();
         for (int i = 0; i < SAMPLES; i++) {
             Instant sent = clock.instant();
-            HttpResponse<String> response = client.get(node, DoctorPaths.CLOCK);
+            ServerResponse response = client.get(node, DoctorPaths.CLOCK);
             Duration halfTrip = Duration.between(sent, clock.instant()).abs().dividedBy(2);
             Instant middle = sent.plus(halfTrip);
             samples.add(
-                    response.statusCode() == 200
+                    response.status() == 200
                             ? new Peer.ClockOffset(
                                     Duration.between(
                                             middle,
                                             Instant.ofEpochMilli(Long.parseLong(
-                                                    response.body().strip()))),
+                                                    response.text().strip()))),
                                     halfTrip)
                             : new Peer.ClockOffset(
                                     Duration.between(middle, date(response).plus(HALF_SECOND)),
@@ -50,10 +49,11 @@ final class ClockProbe {
         return Collections.min(samples, Comparator.comparing(Peer.ClockOffset::uncertainty));
     }
 
-    private static Instant date(HttpResponse<String> response) throws IOException {
-        String header = response.headers()
-                .firstValue("Date")
-                .orElseThrow(() -> new IOException("the response has no Date header"));
-        return ZonedDateTime.parse(header, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
+    private static Instant date(ServerResponse response) throws IOException {
+        if (response.date().isEmpty()) {
+            throw new IOException("the response has no Date header");
+        }
+        return ZonedDateTime.parse(response.date(), DateTimeFormatter.RFC_1123_DATE_TIME)
+                .toInstant();
     }
 }

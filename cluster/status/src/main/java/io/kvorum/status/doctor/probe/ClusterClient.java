@@ -1,8 +1,11 @@
 package io.kvorum.status.doctor.probe;
 
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerJson;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerResponse;
+import io.kvorum.model.Bytes;
 import io.kvorum.model.UrlHost;
-import io.kvorum.model.task.BoundedCall;
-import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.ReloadableKeyManager;
@@ -10,9 +13,6 @@ import io.kvorum.pki.Trust;
 import io.kvorum.status.doctor.facts.Fact;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -20,21 +20,22 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.X509ExtendedTrustManager;
-import org.jspecify.annotations.Nullable;
+import javax.net.ssl.SSLContext;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** An HTTPS client that trusts only the cluster's CA, and uses no proxy. Callers bound each call with a {@link BoundedCall}. Thread-safe. */
-final class ClusterClient implements AutoCloseable {
+/** The doctor's {@link ServerClient}, for any node. If its certificates are unreadable, each call reports that. Thread-safe. */
+final class ClusterClient {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(8);
-    private static final long MAX_BYTES = 32 << 20;
+    /** Callers set shorter limits. */
+    private static final Duration LIMIT = Duration.ofMinutes(1);
 
-    private final Fact<HttpClient> http;
+    private static final int MAX_BYTES = 32 << 20;
 
-    private ClusterClient(Callable<HttpClient> builder) {
-        this.http = Fact.gather(Duration.ofSeconds(20), builder);
+    private final Fact<ServerClient> client;
+
+    private ClusterClient(Callable<SSLContext> tls) {
+        this.client = Fact.gather(Duration.ofSeconds(20), () -> new ServerClient(List.of(), tls.call()));
     }
 
     /**
@@ -47,26 +48,17 @@ final class ClusterClient implements AutoCloseable {
             var identity = new Identity(
                     Pem.privateKey(directory.resolve(leaf + ".key")),
                     Pem.certificates(directory.resolve(leaf + ".crt")));
-            return build(new ClusterCaTrustManager(authorities(directory)), new ReloadableKeyManager(identity));
+            return Trust.forServers(authorities(directory), new ReloadableKeyManager(identity));
         });
     }
 
     /** Creates a client that presents no credentials. */
     static ClusterClient forKubelets(Path directory) {
-        return new ClusterClient(() -> build(Trust.in(authorities(directory)), null));
+        return new ClusterClient(() -> Trust.clientContext(authorities(directory), null));
     }
 
     private static List<X509Certificate> authorities(Path directory) {
         return Pem.certificates(directory.resolve("server-ca.crt"));
-    }
-
-    private static HttpClient build(X509ExtendedTrustManager trust, @Nullable KeyManager identity) {
-        return HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .sslContext(Trust.clientContext(trust, identity))
-                .connectTimeout(CONNECT_LIMIT)
-                .build();
     }
 
     static URI url(String address, int port) {
@@ -77,54 +69,42 @@ final class ClusterClient implements AutoCloseable {
         return Objects.requireNonNullElse(url.getHost(), "").replaceAll("[\\[\\]]", "");
     }
 
-    HttpResponse<String> get(URI server, String path) throws IOException, InterruptedException {
-        return send(HttpRequest.newBuilder(server.resolve(path)).build());
+    ServerResponse get(URI server, String path) throws IOException {
+        return send(server, ServerRequest.get(path));
     }
 
-    HttpResponse<String> post(URI server, String path, String json) throws IOException, InterruptedException {
-        return send(HttpRequest.newBuilder(server.resolve(path))
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(json))
-                .build());
+    ServerResponse post(URI server, String path, String json) throws IOException {
+        return send(server, ServerRequest.post(path, ServerJson.TYPE, Bytes.utf8(json)));
     }
 
-    <T> T read(URI server, String path, Class<T> type) throws IOException, InterruptedException {
+    <T> T read(URI server, String path, Class<T> type) throws IOException {
         return parse(server, path, get(server, path), type);
     }
 
-    private static <T> T parse(URI server, String path, HttpResponse<String> response, Class<T> type)
-            throws IOException {
-        if (response.statusCode() == 404 && path.startsWith("/v1-k3s/")) {
+    private static <T> T parse(URI server, String path, ServerResponse response, Class<T> type) throws IOException {
+        if (response.status() == 404 && path.startsWith("/v1-k3s/")) {
             throw new IOException("%s runs a release without %s".formatted(server.getAuthority(), path));
         }
-        if (response.statusCode() != 200) {
+        if (response.status() != 200) {
             throw new IOException(
-                    "%s responded to %s with status %d".formatted(server.getAuthority(), path, response.statusCode()));
+                    "%s responded to %s with status %d".formatted(server.getAuthority(), path, response.status()));
         }
-        return JsonMapper.shared().readValue(response.body(), type);
+        // Unlike ServerJson, this rejects a missing measurement, which would otherwise be reported as zero.
+        return JsonMapper.shared().readValue(response.text(), type);
     }
 
     /** Returns an API object; empty if it does not exist. */
-    Optional<JsonNode> find(URI server, String path) throws IOException, InterruptedException {
-        HttpResponse<String> response = get(server, path);
-        return response.statusCode() == 404
-                ? Optional.empty()
-                : Optional.of(parse(server, path, response, JsonNode.class));
+    Optional<JsonNode> find(URI server, String path) throws IOException {
+        ServerResponse response = get(server, path);
+        return response.status() == 404 ? Optional.empty() : Optional.of(parse(server, path, response, JsonNode.class));
     }
 
-    private HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
-        HttpClient client = http.known().orElseThrow(() -> new IOException(http.reason()));
-        try {
-            return client.send(
-                    request, HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofString(), MAX_BYTES));
-        } catch (IOException e) {
-            throw new IOException(
-                    "no response from %s: %s".formatted(request.uri().getAuthority(), Fact.describe(e)), e);
-        }
-    }
-
-    @Override
-    public void close() {
-        http.known().ifPresent(HttpClient::shutdownNow);
+    private ServerResponse send(URI server, ServerRequest request) throws IOException {
+        return client.known()
+                .orElseThrow(() -> new IOException(client.reason()))
+                .at(server)
+                .exchange(request.within(LIMIT)
+                        .connectingWithin(CONNECT_LIMIT, CONNECT_LIMIT)
+                        .acceptingBytes(MAX_BYTES));
     }
 }

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Runs the probes of one {@code k3s doctor} in parallel. It contacts only the cluster's nodes and {@code --server}. Used by one thread. */
-public final class FactGatherer implements AutoCloseable {
+public final class FactGatherer {
     private static final Duration LIMIT = Duration.ofSeconds(15);
     private static final Duration WEBHOOK_LIMIT = Duration.ofSeconds(60);
     private static final int MAX_AGENTS = 200;
@@ -115,7 +115,7 @@ public final class FactGatherer implements AutoCloseable {
                 localApi,
                 status,
                 server == null
-                        ? Fact.gather(LIMIT, KubeletHealthProbe::brokenTasks)
+                        ? Fact.gather(LIMIT, () -> KubeletHealthProbe.brokenTasks(kubelets))
                         : Fact.unknown("available only on an agent"),
                 nodeList.map(Answer::value),
                 nodes,
@@ -175,7 +175,7 @@ public final class FactGatherer implements AutoCloseable {
                 : server.flatMap(url -> new WebhookProbe(api, url).measure());
     }
 
-    private PlacementFacts placement(URI server) throws IOException, InterruptedException {
+    private PlacementFacts placement(URI server) throws IOException {
         List<JsonNode> workloads = new ArrayList<>();
         for (String name : List.of("deployments/traefik", "daemonsets/traefik", "deployments/local-path-provisioner")) {
             api.find(server, "/apis/apps/v1/namespaces/kube-system/" + name + "?resourceVersion=0")
@@ -231,10 +231,9 @@ public final class FactGatherer implements AutoCloseable {
                         : names(Pem.certificates(file).getFirst()));
     }
 
-    private List<String> presentedNames(URI server)
-            throws IOException, InterruptedException, CertificateParsingException {
-        return names((X509Certificate)
-                supervisor.get(server, "/ping").sslSession().orElseThrow().getPeerCertificates()[0]);
+    private List<String> presentedNames(URI server) throws IOException, CertificateParsingException {
+        return names(
+                (X509Certificate) supervisor.get(server, "/ping").certificates().getFirst());
     }
 
     private static List<String> names(X509Certificate certificate) throws CertificateParsingException {
@@ -242,12 +241,5 @@ public final class FactGatherer implements AutoCloseable {
                 .flatMap(Collection::stream)
                 .map(name -> String.valueOf(name.get(1)))
                 .toList();
-    }
-
-    @Override
-    public void close() {
-        supervisor.close();
-        api.close();
-        kubelets.close();
     }
 }

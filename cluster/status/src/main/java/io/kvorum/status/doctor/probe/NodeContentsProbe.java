@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Lists the pods and local volumes of nodes. Needs no quorum. Callers bound the call with a {@link BoundedCall}. */
 record NodeContentsProbe(ClusterClient api, URI server, JsonNode nodeList) {
-    Map<String, NodeContents> read(List<String> names) throws IOException, InterruptedException {
+    Map<String, NodeContents> read(List<String> names) throws IOException {
         List<Node> nodes = items(nodeList, Node.class);
         List<PersistentVolume> volumes = list("persistentvolumes", "", PersistentVolume.class);
         Map<String, NodeContents> contents = new TreeMap<>();
@@ -43,7 +43,7 @@ record NodeContentsProbe(ClusterClient api, URI server, JsonNode nodeList) {
                         .equals(List.of(name));
     }
 
-    private <T> List<T> list(String resource, String selector, Class<T> type) throws IOException, InterruptedException {
+    private <T> List<T> list(String resource, String selector, Class<T> type) throws IOException {
         String path = "/api/v1/%s?resourceVersion=0&fieldSelector=%s".formatted(resource, ListWatch.encode(selector));
         return items(api.read(server, path, JsonNode.class), type);
     }

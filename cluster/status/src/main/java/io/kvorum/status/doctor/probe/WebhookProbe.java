@@ -1,11 +1,12 @@
 package io.kvorum.status.doctor.probe;
 
+import io.kvorum.http.client.ServerJson;
+import io.kvorum.http.client.ServerResponse;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.WebhookFacts;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,7 +15,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Lists the admission webhooks, and tries dry-run writes through them. Thread-safe. */
 final class WebhookProbe {
@@ -50,7 +50,7 @@ final class WebhookProbe {
                 .map(webhooks -> new WebhookFacts(webhooks, webhooks.isEmpty() ? List.of() : dryRuns()));
     }
 
-    private List<WebhookFacts.Webhook> webhooks() throws IOException, InterruptedException {
+    private List<WebhookFacts.Webhook> webhooks() throws IOException {
         List<WebhookFacts.Webhook> webhooks = new ArrayList<>();
         for (String resource : RESOURCES) {
             for (JsonNode configuration : client.read(
@@ -83,16 +83,15 @@ final class WebhookProbe {
                 lacksEndpoints);
     }
 
-    private boolean lacksEndpoints(String namespace, String name) throws IOException, InterruptedException {
+    private boolean lacksEndpoints(String namespace, String name) throws IOException {
         if (!LABEL.matcher(namespace).matches() || !LABEL.matcher(name).matches()) {
             return true;
         }
-        HttpResponse<String> service =
-                client.get(server, "/api/v1/namespaces/%s/services/%s".formatted(namespace, name));
-        if (service.statusCode() == 404) {
+        ServerResponse service = client.get(server, "/api/v1/namespaces/%s/services/%s".formatted(namespace, name));
+        if (service.status() == 404) {
             return true;
         }
-        if (JsonMapper.shared().readTree(service.body()).path("spec").has("externalName")) {
+        if (service.read(JsonNode.class).path("spec").has("externalName")) {
             return false;
         }
         String slices =
@@ -119,7 +118,7 @@ final class WebhookProbe {
                 .toList();
     }
 
-    private WebhookFacts.Outcome dryRun(Sample sample, String namespace) throws IOException, InterruptedException {
+    private WebhookFacts.Outcome dryRun(Sample sample, String namespace) throws IOException {
         String path = "/%s/%s/namespaces/%s/%ss?dryRun=All"
                 .formatted(
                         sample.apiVersion().contains("/") ? "apis" : "api",
@@ -128,9 +127,8 @@ final class WebhookProbe {
                         sample.kind().toLowerCase(Locale.ROOT));
         String object = """
                 {"apiVersion":"%s","kind":"%s","metadata":{"generateName":"k3s-doctor-"}%s}""".formatted(sample.apiVersion(), sample.kind(), sample.fields());
-        HttpResponse<String> response = client.post(server, path, object);
+        ServerResponse response = client.post(server, path, object);
         return new WebhookFacts.Outcome(
-                response.statusCode(),
-                JsonMapper.shared().readTree(response.body()).path("message").asString(""));
+                response.status(), response.read(ServerJson.Message.class).message());
     }
 }

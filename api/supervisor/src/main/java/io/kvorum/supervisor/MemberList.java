@@ -1,0 +1,43 @@
+package io.kvorum.supervisor;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.math.BigInteger;
+import java.net.URI;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The response to {@code /db/info} and {@code /db/join}, in etcd's JSON form.
+ *
+ * @param clusterId hexadecimal
+ */
+public record MemberList(@JsonProperty("clusterID") String clusterId, List<Member> members) {
+    public static final String PATH = "/db/info";
+
+    /** @param name empty while the member is joining */
+    public record Member(
+            @JsonProperty("ID") @Nullable BigInteger id,
+            String name,
+            @JsonProperty("peerURLs") List<String> peerUrls,
+            @JsonProperty("clientURLs") List<String> clientUrls,
+            @JsonInclude(Include.NON_DEFAULT) boolean isLearner) {
+        /** Returns the first peer URL, which has no host if there is none. */
+        public URI peerUrl() {
+            return URI.create(peerUrls.isEmpty() ? "" : peerUrls.getFirst());
+        }
+    }
+
+    /**
+     * The body of {@code /db/join}.
+     *
+     * @param id hexadecimal
+     */
+    public record JoinRequest(
+            String node,
+            @JsonProperty("ID") String id,
+            String name,
+            @JsonProperty("peerURLs") List<String> peerUrls,
+            @JsonProperty("clientURLs") List<String> clientUrls) {}
+}
