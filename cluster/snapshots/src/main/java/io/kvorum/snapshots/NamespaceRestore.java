@@ -9,6 +9,7 @@ import io.kvorum.model.Key;
 import io.kvorum.secretsencryption.SnapshotSecrets;
 import io.kvorum.snapshot.SnapshotFile;
 import io.kvorum.snapshot.catalogue.PlainSnapshot;
+import io.kvorum.snapshots.SnapshotMessages.RestoreResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,20 +67,6 @@ final class NamespaceRestore {
                 .forEach(type -> types.putIfAbsent(type.storagePrefix(), type));
     }
 
-    /**
-     * The result, with objects as {@code <plural>/<name>}.
-     *
-     * @param present objects that already existed and are unchanged
-     * @param failed objects that failed, each with the reason
-     */
-    record Outcome(List<String> created, List<String> present, List<String> failed) {
-        Outcome {
-            created = List.copyOf(created);
-            present = List.copyOf(present);
-            failed = List.copyOf(failed);
-        }
-    }
-
     /** An object, and the collection to create it in. */
     private record Wanted(String collection, String plural, ObjectNode object) {
         String name() {
@@ -98,7 +85,7 @@ final class NamespaceRestore {
      * @param isDryRun true to only report what would be created
      * @throws SnapshotOperationFailed if the snapshot has no such namespace
      */
-    Outcome run(Path snapshot, String namespace, boolean isDryRun) {
+    RestoreResult run(Path snapshot, String namespace, boolean isDryRun) {
         if (!NAME.matcher(namespace).matches()) {
             throw new SnapshotOperationFailed("\"%s\" is not a valid namespace name".formatted(namespace));
         }
@@ -125,7 +112,7 @@ final class NamespaceRestore {
                 failed.add(each.name() + ": " + e.getMessage());
             }
         }
-        return new Outcome(created, present, failed);
+        return new RestoreResult(created, present, failed);
     }
 
     /** Removes the bootstrap data and decrypts the Secrets. */

@@ -102,9 +102,7 @@ public final class SnapshotEndpoint implements Endpoint {
         if (request.file().isEmpty()) {
             throw new IllegalArgumentException("the request names no file");
         }
-        NamespaceRestore.Outcome outcome =
-                service.restoreNamespace(Path.of(request.file()), request.namespace(), request.dryRun());
-        return new RestoreResult(outcome.created(), outcome.present(), outcome.failed());
+        return service.restoreNamespace(Path.of(request.file()), request.namespace(), request.dryRun());
     }
 
     private ObjectNode list(Request request, Optional<Path> directory) {

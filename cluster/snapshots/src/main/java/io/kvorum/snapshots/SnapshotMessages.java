@@ -39,6 +39,6 @@ public final class SnapshotMessages {
             @JsonInclude(Include.NON_EMPTY) String warning,
             @JsonInclude(Include.NON_EMPTY) String bucketFailure) {}
 
-    /** The objects of a restored namespace. */
+    /** The objects of a restored namespace, as {@code <plural>/<name>}. Those present are unchanged; those failed include the reason. */
     public record RestoreResult(List<String> created, List<String> present, List<String> failed) {}
 }

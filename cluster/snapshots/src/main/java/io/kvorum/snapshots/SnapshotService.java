@@ -10,6 +10,7 @@ import io.kvorum.snapshot.catalogue.SaveProgress;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
 import io.kvorum.snapshot.catalogue.SnapshotName;
+import io.kvorum.snapshots.SnapshotMessages.RestoreResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -274,8 +275,8 @@ public final class SnapshotService implements AutoCloseable {
     }
 
     /** Restores one namespace from a snapshot into the running cluster. */
-    NamespaceRestore.Outcome restoreNamespace(Path file, String namespace, boolean isDryRun) {
-        NamespaceRestore.Outcome outcome = namespaces.run(file, namespace, isDryRun);
+    RestoreResult restoreNamespace(Path file, String namespace, boolean isDryRun) {
+        RestoreResult outcome = namespaces.run(file, namespace, isDryRun);
         LOG.atInfo()
                 .addKeyValue("namespace", namespace)
                 .addKeyValue("snapshot", file.getFileName())

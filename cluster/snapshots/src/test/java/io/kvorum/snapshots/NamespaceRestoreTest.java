@@ -8,6 +8,7 @@ import io.kvorum.model.Bytes;
 import io.kvorum.pki.BootstrapCipher;
 import io.kvorum.pki.ValueCipher;
 import io.kvorum.snapshot.SnapshotWriter;
+import io.kvorum.snapshots.SnapshotMessages.RestoreResult;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -58,7 +59,7 @@ class NamespaceRestoreTest {
 
     @Test
     void theNamespaceIsCreatedFirstAndControllerOwnedObjectsAreSkipped() {
-        NamespaceRestore.Outcome outcome = restore.run(snapshot, "shop", false);
+        RestoreResult outcome = restore.run(snapshot, "shop", false);
 
         assertThat(outcome.created())
                 .containsExactly("namespaces/shop", "configmaps/c", "services/s", "deployments/web", "widgets/w");
@@ -118,7 +119,7 @@ class NamespaceRestoreTest {
                         .asString())
                 .isEqualTo("MTIzNA==");
         password = "of another time";
-        NamespaceRestore.Outcome outcome = restore.run(snapshot, "shop", false);
+        RestoreResult outcome = restore.run(snapshot, "shop", false);
         assertThat(outcome.created()).isEmpty();
         assertThat(outcome.failed()).singleElement().asString().startsWith("secrets/bank: is encrypted with a key");
     }
