@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Requests within the size limit that would expand to more than the heap, and writes near the heap limit. */
 @Tag("slow")
+@Tag("thorough")
 class ExpansionBudgetsTest implements Heap {
     private static final String MAPS = "/api/v1/namespaces/web/configmaps";
     private static final String REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -139,6 +140,7 @@ final class ExpressionsTest {
     }
 
     @Test
+    @Tag("thorough")
     void totalCostOfARequestIsLimitedByItsBudget() throws Exception {
         Expression dear = Expressions.compile("lists.range(50000).all(a, a >= 0)", Scope.EMPTY, ValueType.BOOLEAN);
         CostBudget budget = CostBudget.ofRequest();

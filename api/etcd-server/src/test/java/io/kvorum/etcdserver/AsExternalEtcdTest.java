@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests one cluster's embedded etcd as the external etcd of another. */
 @Tag("slow")
+@Tag("thorough")
 class AsExternalEtcdTest {
     /** The maximum number of operations in a transaction. */
     private static final int MAX_OPERATIONS = 128;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Runs the same etcdctl session against three etcd members and three Kvorum members. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")
+@Tag("thorough")
 class ClusterTranscriptTest {
     private static final int MEMBERS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(30);

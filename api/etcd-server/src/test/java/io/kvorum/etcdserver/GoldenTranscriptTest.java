@@ -34,6 +34,7 @@ class GoldenTranscriptTest {
     private Path directory;
 
     @Test
+    @Tag("thorough")
     void transcriptMatchesWithoutTls() {
         compare(null);
     }

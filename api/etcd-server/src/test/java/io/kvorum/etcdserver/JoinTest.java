@@ -103,6 +103,7 @@ class JoinTest {
     }
 
     @Test
+    @Tag("thorough")
     void memberJoinsALargeClusterUnderLoadAndIsPromotedImmediately() throws InterruptedException {
         Member one = member(1);
         EmbeddedStore first = first(one);

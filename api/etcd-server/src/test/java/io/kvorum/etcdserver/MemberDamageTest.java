@@ -92,6 +92,7 @@ class MemberDamageTest {
     }
 
     @Test
+    @Tag("thorough")
     void damageToAnyFileIsRepairedOrReported() throws IOException {
         Map<String, List<String>> cases = new TreeMap<>();
         for (Path original : List.of(stopped, killed)) {

@@ -117,7 +117,7 @@ class HttpsServerTest {
                 .POST(HttpRequest.BodyPublishers.ofByteArray(new byte[60_000]))
                 .build();
 
-        for (int i = 0; i < 300; i++) {
+        for (int i = 0; i < (Boolean.getBoolean("thorough") ? 300 : 60); i++) {
             assertThat(client.send(post, BodyHandlers.ofString()).body()).isEqualTo("no");
         }
     }

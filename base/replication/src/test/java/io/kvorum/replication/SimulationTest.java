@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -31,6 +32,7 @@ class SimulationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"EXCLUDE", "RESIGN"})
+    @Tag("thorough")
     void writesAreLostIfTheArbiterIsBypassed(Transition bypassed) {
         boolean isDetected = LongStream.range(0, 10_000)
                 .mapToObj(seed -> String.valueOf(catchThrowable(() -> new Simulation(seed, bypassed).run())))

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -156,6 +157,7 @@ class KeyRotationTest {
 
     /** The rotating server crashes after any write, and another process resumes. */
     @Test
+    @Tag("thorough")
     void aRotationInterruptedAnywhereKeepsSecretsReadableAndCanResume() throws IOException {
         boolean isCut = true;
         for (int writes = 0; isCut; writes++) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Repeatedly kills a child process with SIGKILL while it writes and reports its commits. */
 class KillTest {
-    private static final int ROUNDS = 4;
+    private static final int ROUNDS = Boolean.getBoolean("thorough") ? 4 : 2;
 
     @TempDir
     Path directory;

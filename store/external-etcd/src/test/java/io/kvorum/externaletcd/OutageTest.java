@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the outage and recovery of the etcd cluster or some of its members. */
 @Timeout(180)
 @Tag("slow")
+@Tag("thorough")
 class OutageTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

@@ -167,6 +167,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("thorough")
     void acknowledgedWritesSurviveKillingAllMembersAtOnce() throws Exception {
         leader();
         var stop = new AtomicBoolean();
@@ -186,6 +187,7 @@ class FailoverTest {
 
     @Test
     @Order(Integer.MAX_VALUE)
+    @Tag("thorough")
     void aDeadMemberIsReplacedByANewOneUnderLoad() throws Exception {
         Child leader = leader();
         Child victim = children.values().stream()
@@ -215,6 +217,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("thorough")
     void writeThatWasForwardedToAFrozenLeaderFailsAfterTheElection() {
         // Repeated if the follower detects the failure before it forwards the write, or if the election is slow.
         Eventually.until("a forwarded write fails because the leader changed", LONG, () -> {
@@ -233,6 +236,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("thorough")
     void frozenLeaderIsReplacedAndResumesAsAFollower() throws Exception {
         Child frozen = leader();
         var stop = new AtomicBoolean();

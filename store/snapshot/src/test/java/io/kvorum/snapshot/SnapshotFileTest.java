@@ -15,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,7 @@ class SnapshotFileTest {
     }
 
     @Test
+    @Tag("thorough")
     void trailerDetectsAnyChangedByteOrTruncation() throws Exception {
         byte[] whole = sample();
         SplittableRandom random = new SplittableRandom(11);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests several servers on one MariaDB, and a database created by an earlier K3s release. */
 @Tag("slow")
+@Tag("thorough")
 class MySqlServersTest extends SharedDatabase {
     @Override
     MySqlServer startServer() {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Tests that a server killed during a transaction does not block the others. */
 @Tag("slow")
+@Tag("thorough")
 class PostgresKillTest extends KillConformance {
     private @Nullable PostgresServer server;
 

@@ -72,6 +72,7 @@ class S3BucketTest {
     }
 
     @Test
+    @Tag("thorough")
     void largeSnapshotUsesMultipartUpload() throws IOException {
         SavedSnapshot saved = snapshot("on-demand-h1-1770000001", (40 << 20) + 12345);
         long[] last = {0};

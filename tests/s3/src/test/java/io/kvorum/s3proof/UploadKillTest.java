@@ -30,6 +30,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /** Kills an uploading process. The bucket must contain the old or the new snapshot, and the next upload must clean up. */
 @Tag("slow")
+@Tag("thorough")
 class UploadKillTest {
     private static final String NAME = "on-demand-h1-1770000000";
     private static final String OF_ANOTHER_NODE = "on-demand-h2-1770000000";

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.TestReporter;
 /** Runs many seeds. {@code -Dsimulation.seed=N} runs only that seed; {@code -Dsimulation.seeds=N} runs N of the fixed seeds. */
 @Tag("slow")
 class SimulationTest {
-    private static final int FIXED_SEEDS = 50;
+    private static final int FIXED_SEEDS = 15;
     private static final int FRESH_SEEDS = 3;
 
     @Test

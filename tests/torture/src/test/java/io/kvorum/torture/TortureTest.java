@@ -48,6 +48,7 @@ class TortureTest {
 
     /** No store survives a rollback of a majority's data, so the test must detect it. */
     @Test
+    @Tag("thorough")
     void aMajorityThatLosesAcknowledgedWritesIsReported() throws InterruptedException {
         List<String> output = new ArrayList<>();
         List<String> broken = new Torture(7, output::add).run(LENGTH, TortureTest::rollBackMost);

@@ -192,6 +192,7 @@ class DatastoreMigrationTest {
     }
 
     @Test
+    @Tag("thorough")
     void migrationKilledAtAnyStepIsCompletedByTheNextStart() throws Exception {
         killAtEveryStep(() -> {});
     }

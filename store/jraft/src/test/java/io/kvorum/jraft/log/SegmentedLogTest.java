@@ -72,7 +72,7 @@ class SegmentedLogTest {
     /** Compares seeded random appends, truncations, resets and reopenings with a list. A failure reports the seed. */
     @Test
     void logBehavesLikeAListUnderAnyOperations() throws IOException {
-        for (long seed = 1; seed <= 60; seed++) {
+        for (long seed = 1; seed <= (Boolean.getBoolean("thorough") ? 60 : 10); seed++) {
             Path own = directory.resolve("seed-" + seed);
             walk(own, seed);
         }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members that change their address, are removed, or belong to another cluster. */
 @Tag("slow")
+@Tag("thorough")
 class PeerDiscoveryTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 

@@ -13,7 +13,9 @@ import io.kvorum.mvcc.storage.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the state machine and a naive model give the same results for the same commands. A failure reports its seed. */
@@ -24,8 +26,12 @@ class MvccPropertyTest {
     private final MemoryState disk = new MemoryState();
     private Mvcc mvcc = Mvcc.restore(disk);
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Boolean.getBoolean("thorough") ? 8 : 2);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @MethodSource("seeds")
     void resultsEventsAndHistoryEqualThoseOfTheNaiveModel(long seed) {
         Random random = new Random(seed);
         RandomCommands commands = new RandomCommands(random, naive::revision);

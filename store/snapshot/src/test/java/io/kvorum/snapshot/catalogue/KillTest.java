@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a process at random while it saves and prunes: every listed snapshot must be complete, and no other file may remain. */
 class KillTest {
-    private static final int ROUNDS = 6;
+    private static final int ROUNDS = Boolean.getBoolean("thorough") ? 6 : 2;
 
     @TempDir
     private Path base;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that acknowledged writes survive {@code kill -9} of the store's process. */
 public abstract class KillConformance {
-    private static final int ROUNDS = 4;
+    private static final int ROUNDS = Boolean.getBoolean("thorough") ? 4 : 2;
     private static final int WRITERS = 8;
 
     @TempDir

@@ -24,10 +24,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests etcd's watch guarantees, which every store provides: ordered, unique, reliable, atomic, resumable and bookmarkable. */
 public abstract class WatchConformance extends StoreFixture {
@@ -162,9 +163,13 @@ public abstract class WatchConformance extends StoreFixture {
         }
     }
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Boolean.getBoolean("thorough") ? 3 : 1);
+    }
+
     /** With concurrent writers and watchers of different speeds and ranges, each watcher must see all its events. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @MethodSource("seeds")
     void everyWatcherSeesEveryEventOfItsRangeOnceAndInOrder(long seed) throws Exception {
         int writes = 1500;
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

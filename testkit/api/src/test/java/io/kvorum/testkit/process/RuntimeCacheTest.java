@@ -36,6 +36,7 @@ class RuntimeCacheTest {
 
     @Test
     @Tag("slow")
+    @Tag("thorough")
     void aotCacheIsUsedUntilItIsDamaged() throws Exception {
         assertThat(open().build().waitFor(3, TimeUnit.MINUTES)).isTrue();
         Files.delete(file("runtime.jar"));

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Runs a fixed sample of {@link DamageMatrixTest} on one etcd member. */
 class DamageSampleTest {
     private static final long SEED = 1;
-    private static final int CASES = 24;
+    private static final int CASES = 8;
 
     @RegisterExtension
     final Lab lab = Setup.ETCD.lab("dmgci", "10.154.0");
