@@ -80,7 +80,8 @@ public final class LabKubelet {
         TaskRegistry tasks = TaskRegistry.install();
         NodeRuntime runtime = NodeRuntime.start(new NodeRuntime.Plan(
                 config.paths(),
-                new NodePrograms(Path.of("/nonexistent"), false),
+                // The lab links the CNI plugins into this directory if they are not installed.
+                new NodePrograms(Path.of("/usr/local/lib"), false),
                 Optional.empty(),
                 RuntimeNetwork.DEFAULT,
                 config.images().pauseImage(),
