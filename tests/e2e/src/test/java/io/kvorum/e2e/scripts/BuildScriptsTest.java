@@ -161,4 +161,19 @@ final class BuildScriptsTest extends ScriptFixture {
 
         assertThat(root.resolve("hosts")).doesNotExist();
     }
+
+    @Test
+    void quickstartStopsItsDownloadsWhenTheBuildFails() throws IOException {
+        copyQuickstart();
+        program("tests/lab/prepare", PREPARED);
+        program("tests/lab/lab", "");
+        program("programs/git", "");
+        program("dist/download", "flock lock sh -c ': >downloading; exec sleep 60' & wait");
+        program("programs/mvn", "until [ -e downloading ]; do sleep 0.05; done; exit 1");
+
+        run("./quickstart one >said 2>&1").expectFailure();
+
+        assertThat(root.resolve("said")).content().contains("the build failed");
+        run("flock --timeout 20 lock true").expectSuccess();
+    }
 }

@@ -79,6 +79,21 @@ final class CheckScriptTest extends ScriptFixture {
     }
 
     @Test
+    void anInterruptedCheckStopsMaven() throws IOException {
+        program("programs/mvn", "exec 9>lock; flock 9; : >building; exec sleep 60");
+
+        run("""
+                {
+                ./check >said 2>&1 &
+                until [ -e building ]; do sleep 0.05; done
+                kill $!
+                flock --timeout 20 lock true
+                }""").expectSuccess();
+
+        assertThat(root.resolve("said")).content().doesNotContain("passed");
+    }
+
+    @Test
     void failedClassesAreRetriedAloneWithoutAnotherBuild() throws IOException {
         maven("""
                 case "$*" in
