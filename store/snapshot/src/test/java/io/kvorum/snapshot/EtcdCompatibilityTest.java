@@ -64,6 +64,7 @@ class EtcdCompatibilityTest {
     }
 
     @Test
+    @Tag("thorough")
     void aRealEtcdRestoredFromOurSnapshotServesTheSameKeysAndHistory() throws Exception {
         MemoryContent content = large();
         long between = content.revision;
@@ -125,6 +126,7 @@ class EtcdCompatibilityTest {
     }
 
     @Test
+    @Tag("thorough")
     void snapshotSavedByARealEtcdIsReadable() throws Exception {
         Path file = directory.resolve("theirs.db");
         NavigableMap<Key, KeyValue> served;

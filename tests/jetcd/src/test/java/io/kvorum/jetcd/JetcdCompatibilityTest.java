@@ -24,6 +24,7 @@ class JetcdCompatibilityTest {
     }
 
     @Test
+    @Tag("thorough")
     void threeMembersBehaveLikeEtcd() throws Exception {
         compare(3);
     }

@@ -7,6 +7,7 @@ import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the quick part of tests/differential, which compares Kvorum with recorded behaviour of upstream Kubernetes. */
@@ -19,6 +20,7 @@ final class DifferentialTest {
     }
 
     @Test
+    @Tag("thorough")
     void workloadsMatchUpstream() {
         assertThat(run("workloads")).containsPattern("(?m)observations: [1-9]\\d+ same, \\d+ intended, 0 different$");
     }

@@ -9,6 +9,7 @@ import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -124,6 +125,7 @@ class DatastoresTest {
     }
 
     @Test
+    @Tag("thorough")
     void clusterInitDoesNotSplitServersThatShareADatastore() {
         assumeTrue(Shell.has("etcd"), "etcd of Debian is not installed (./check --full provides it)");
         String endpoint = "--datastore-endpoint=http://%s:2379".formatted(lab.address("h1"));

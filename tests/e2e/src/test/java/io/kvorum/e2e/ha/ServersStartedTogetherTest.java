@@ -7,10 +7,12 @@ import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.ServerCluster;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests three servers that start at the same time, the first without flags, and without kubelets. */
+@Tag("thorough")
 class ServersStartedTogetherTest {
     private static final List<String> HOSTS = List.of("h1", "h2", "h3");
     /** The first one starts three times until all have joined. */

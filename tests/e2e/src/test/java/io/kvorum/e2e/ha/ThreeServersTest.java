@@ -14,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -32,11 +33,14 @@ class ThreeServersTest {
     @RegisterExtension
     private static final Lab lab = new Lab("three", "10.100.0", 3);
 
-    private static final ServerCluster cluster = new ServerCluster(lab).withTraefik();
+    private static final ServerCluster cluster = new ServerCluster(lab);
     private static final WebSite site = new WebSite(lab, cluster);
 
     @BeforeAll
     static void start() {
+        if (Boolean.getBoolean("thorough")) {
+            cluster.withTraefik();
+        }
         cluster.form(HOSTS);
     }
 
@@ -81,6 +85,7 @@ class ThreeServersTest {
 
     @Test
     @Order(3)
+    @Tag("thorough")
     void everyNodeServesTheIngress() {
         assumeTrue(Distribution.hasTraefik(), "the image of Traefik needs micromamba and amd64");
 
@@ -127,6 +132,7 @@ class ThreeServersTest {
 
     @Test
     @Order(5)
+    @Tag("thorough")
     void withoutQuorumTheSurvivorServesReadsRejectsWritesAndRecovers() {
         cluster.kubectl("h1", "create", "configmap", "before-the-loss");
         String onSurvivor = "{\"spec\":{\"nodeName\":\"h1\"}}";
@@ -212,6 +218,7 @@ class ThreeServersTest {
 
     @Test
     @Order(6)
+    @Tag("thorough")
     void anyTwoServersRecoverTheClusterAfterAPowerCut() {
         cluster.kubectl("h1", "create", "configmap", "kept");
         HOSTS.forEach(lab::powerOff);
@@ -236,6 +243,7 @@ class ThreeServersTest {
 
     @Test
     @Order(7)
+    @Tag("thorough")
     void aSnapshotRestoresTheClusterAndItsApplication() {
         cluster.kubectl("h1", "create", "configmap", "before-the-snapshot");
         String saved = cluster.kvorum("h1", "etcd-snapshot", "save");

@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -53,6 +54,7 @@ final class CrossArchitectureReleaseTest {
     }
 
     @Test
+    @Tag("thorough")
     void releaseHasJavaAndTheBundledProgramsOfItsArchitecture() throws IOException {
         assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/qemu-aarch64")),
@@ -85,6 +87,7 @@ final class CrossArchitectureReleaseTest {
     }
 
     @Test
+    @Tag("thorough")
     void aBinaryOfAnotherArchitectureIsNotPackaged() throws IOException {
         Path more = withoutImages();
         Files.copy(

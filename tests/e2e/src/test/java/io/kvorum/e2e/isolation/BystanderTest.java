@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -35,6 +36,7 @@ import tools.jackson.databind.JsonNode;
  */
 @Order(1)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("isolation")
 class BystanderTest {
     private static final TrustCatalogue CATALOGUE = TrustCatalogue.load();
     private static final String NODES = "/api/v1/nodes";

@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -388,6 +389,7 @@ class AgentsTest {
 
     @Test
     @Order(9)
+    @Tag("thorough")
     void agentsKeepRunningAndStartWhileTheServerIsDown() {
         String before = containers();
         String addressOfThird = server.kubectl("get", "pod", webPodOf("h3"), "-o", "jsonpath={.status.podIP}");
@@ -410,6 +412,7 @@ class AgentsTest {
 
     @Test
     @Order(10)
+    @Tag("thorough")
     void podsOfAFailedNodeAreRescheduledAndTheNodeCanReturn() {
         server.apply(MOVER);
         server.kubectl("rollout", "status", "deployment/mover", "--timeout=60s");
@@ -446,6 +449,7 @@ class AgentsTest {
 
     @Test
     @Order(10)
+    @Tag("thorough")
     void networkPoliciesApplyAcrossNodesAndDuringAgentStartup() {
         server.apply("""
                 apiVersion: networking.k8s.io/v1

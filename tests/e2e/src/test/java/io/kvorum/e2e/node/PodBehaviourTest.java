@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -88,6 +89,7 @@ class PodBehaviourTest {
     }
 
     @Test
+    @Tag("thorough")
     void aStatefulSetIsRolledOutAndBackByKubectl() {
         rolledOut();
         server.kubectl("set", "env", "statefulset/counter", "VERSION=2");

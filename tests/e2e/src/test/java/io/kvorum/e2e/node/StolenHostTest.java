@@ -9,10 +9,12 @@ import io.kvorum.e2e.fixture.ServerCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Follows docs/operating/stolen-host.md with two servers and an agent. */
+@Tag("thorough")
 class StolenHostTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final List<String> SERVERS = List.of("h1", "h2");

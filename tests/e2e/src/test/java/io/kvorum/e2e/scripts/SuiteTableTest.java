@@ -6,8 +6,10 @@ import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks tests/check/suites against the repository. */
@@ -56,6 +58,22 @@ final class SuiteTableTest {
                         .mapToInt(words -> Integer.parseInt(words.getFirst()))
                         .sum())
                 .isLessThanOrEqualTo(145);
+    }
+
+    @Test
+    void theNightlyTierRunsEveryEndToEndTestWithTheTagThorough() throws IOException {
+        List<String> named = entries("nightly").stream()
+                .filter(words -> words.get(1).equals("e2e"))
+                .flatMap(words -> Stream.of(words.get(2).split("(#[^,]*)?(,|$)")))
+                .toList();
+
+        try (Stream<Path> files = Files.walk(Path.of("src/test/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (Files.readString(file).contains("@Tag(\"thorough\")")) {
+                    assertThat(named).contains(file.getFileName().toString().replace(".java", ""));
+                }
+            }
+        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,15 +39,20 @@ final class BaselineCpuTest {
                 .expectSuccess();
     }
 
+    @Test
+    void javaStartsFromTheServersAotCache() {
+        javaStartsFromEachAotCache("kvorum", "server", "io.kvorum.cli.Main --version");
+    }
+
     /** With AOTMode=on, the JVM fails instead of starting without the cache. */
     @ParameterizedTest
     @CsvSource({
-        "kvorum, server, io.kvorum.cli.Main --version",
         "agent, agent, io.kvorum.cli.Main --version",
         "commands, command, io.kvorum.cli.Main --version",
         "etcdctl, command, io.kvorum.etcdctl.Etcdctl version",
         "crictl, command, io.kvorum.crictl.Crictl --version"
     })
+    @Tag("thorough")
     void javaStartsFromEachAotCache(String cache, String options, String main) {
         assumeTrue(Files.exists(Distribution.DIRECTORY.resolve("lib/kvorum.aot")), "built without AOT caches");
 

@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -205,6 +206,7 @@ abstract class PodNetworkChecks {
 
     @Test
     @Order(8)
+    @Tag("shapes")
     void removedHostStateIsRestoredWithOneLogLine() {
         IpFamily family = shape.families().getLast();
         String ip = "ip " + family.select("-4", "-6");
@@ -250,6 +252,7 @@ abstract class PodNetworkChecks {
 
     @Test
     @Order(10)
+    @Tag("shapes")
     void podsKeepTheirAddressesAfterAReboot() {
         List<String> before = site.podAddresses("h2");
         lab.powerOff("h2");
