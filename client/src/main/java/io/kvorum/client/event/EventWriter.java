@@ -92,6 +92,7 @@ final class EventWriter implements AutoCloseable {
     private final Map<EventKey, Written> written = newest();
     private final Map<EventKey, Similar> similar = newest();
     private final Map<Source, Saved> saved = newest();
+    private final Map<EventKey, Boolean> logged = newest();
     private final BackgroundTask task;
 
     EventWriter(ObjectApi api, String name, String host, InstantSource clock) {
@@ -127,9 +128,27 @@ final class EventWriter implements AutoCloseable {
         try {
             if (isAllowed(next)) {
                 write(next);
+                logged.clear();
             }
         } catch (KubernetesClientException e) { // events are best-effort, so there is no retry
             LOG.atDebug().setCause(e).log("failed to write an event");
+            if (next.type.equals(EventRecorder.WARNING) && (e.getCode() <= 0 || e.getCode() >= 500)) {
+                logUnstored(next);
+            }
+        }
+    }
+
+    /** Logs each reason of an object once per outage, because the event may be the only explanation of a pod that does not start. */
+    private void logUnstored(Happening warning) {
+        if (logged.put(new EventKey(Source.of(warning), warning.reason, null, null), true) == null) {
+            ObjectReference about = warning.about;
+            LOG.atWarn()
+                    .addKeyValue("kind", about.getKind())
+                    .addKeyValue(
+                            "object",
+                            (about.getNamespace() == null ? "" : about.getNamespace() + "/") + about.getName())
+                    .addKeyValue("reason", warning.reason + ": " + warning.message)
+                    .log("failed to store a Warning event");
         }
     }
 
