@@ -556,8 +556,10 @@ start_service() {
   info "starting $service"
   if [ "$init" = systemd ]; then
     as_root systemctl daemon-reload
-    as_root systemctl restart "$service" ||
+    if ! as_root systemctl restart "$service"; then
+      as_root journalctl -q -o cat -n 3 "_SYSTEMD_UNIT=$service.service" >&2 || true
       fatal "$service did not start; see: systemctl status $service; journalctl -u $service"
+    fi
   else
     as_root rc-service "$service" restart
   fi

@@ -64,10 +64,12 @@ record BackupOutput(OutputFormat format, PrintWriter out, PrintWriter err) {
                 text(backup, "name"),
                 text(backup, "target"),
                 text(backup, "time"),
-                saved + " of " + volumes.size(),
-                size(volumes.valueStream()
-                        .mapToLong(volume -> volume.path("bytes").asLong())
-                        .sum()));
+                volumes.isEmpty() ? "cluster data only" : saved + " of " + volumes.size(),
+                volumes.isEmpty()
+                        ? "-"
+                        : size(volumes.valueStream()
+                                .mapToLong(volume -> volume.path("bytes").asLong())
+                                .sum()));
     }
 
     private static List<String> restoreRow(JsonNode restore) {

@@ -26,8 +26,9 @@ final class CertificateCheck {
         SortedMap<String, String> sources = new TreeMap<>();
         List<NodeFacts> knownNodes =
                 result.require("--server of the agents", nodes).orElse(List.of());
+        // A server uses --server only to join, and it may name a host that has been removed since.
         knownNodes.stream()
-                .filter(node -> !node.joinHost().isEmpty())
+                .filter(node -> !node.joinHost().isEmpty() && !profiles.containsKey(node.name()))
                 .forEach(node -> sources.putIfAbsent(canonical(node.joinHost()), "--server on " + node.name()));
         Set<String> ofOneHost = new HashSet<>(List.of("localhost", "127.0.0.1"));
         knownNodes.forEach(node -> ofOneHost.addAll(List.of(node.name(), node.address())));

@@ -108,10 +108,10 @@ final class MemberChecks {
             result.add(new Finding(
                     Finding.Severity.WARNING,
                     "the cluster has an even number of servers: " + voters,
-                    "Quorum needs %d of them, so the cluster tolerates no more failures than with %d. Add a server, with a copy of server/token, or remove one with kubectl delete node."
+                    "Quorum needs %d of them, so the cluster tolerates no more failures than with %d. Add a server, or remove one with kubectl delete node. The new host needs a copy of this server's /etc/rancher/k3s/config.yaml and flags, of server/token as ./token, and of the release's install.sh."
                             .formatted(voters / 2 + 1, voters - 1),
                     "a new host",
-                    "k3s server --server %s --token-file ./token".formatted(FixCommands.quote(url))));
+                    "sh install.sh server --server %s --token-file \"$PWD/token\"".formatted(FixCommands.quote(url))));
         }
         return result.build("the number of voting members is odd: " + voters);
     }
