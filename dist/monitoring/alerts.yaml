@@ -1,6 +1,16 @@
 # Prometheus alert rules for Kvorum. They expect the jobs of prometheus.yaml, or jobs whose names end in "apiserver" and "etcd".
 # Each runbook_url is relative to the root of Kvorum's repository.
 groups:
+  - name: kvorum-problems
+    rules:
+      # Each problem of k3s status. The other groups add what a server cannot report about itself, and earlier warnings.
+      - alert: KvorumProblem
+        expr: max by (cluster, kind, object, severity) (kvorum_problem{job=~".*apiserver", severity!="advice"})
+        for: 1m
+        annotations:
+          summary: The cluster has the problem {{ $labels.kind }} {{ $labels.object }}; k3s status shows its cause and remedy.
+          runbook_url: docs/reference/status.md#problems
+
   - name: kvorum-availability
     rules:
       - record: cluster:kvorum_voters:count
@@ -157,7 +167,7 @@ groups:
           )
 
       - alert: KvorumSnapshotTooOld
-        expr: instance:kvorum_snapshot_age:seconds > 1.5 * kvorum_etcd_snapshot_interval_seconds
+        expr: instance:kvorum_snapshot_age:seconds > 2 * kvorum_etcd_snapshot_interval_seconds
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -165,7 +175,7 @@ groups:
           runbook_url: docs/operating/snapshots.md#scheduled-snapshots
 
       - alert: KvorumS3SnapshotTooOld
-        expr: instance:kvorum_s3_snapshot_age:seconds > 1.5 * kvorum_etcd_snapshot_interval_seconds
+        expr: instance:kvorum_s3_snapshot_age:seconds > 2 * kvorum_etcd_snapshot_interval_seconds
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -238,7 +238,7 @@ tests:
     input_series:
       - {series: 'kvorum_etcd_snapshot_last_success_timestamp_seconds{job="kube-apiserver", instance="a"}', values: 60x60}
       - {series: 'kvorum_etcd_snapshot_last_upload_timestamp_seconds{job="kube-apiserver", instance="a"}', values: 60x60}
-      - {series: 'kvorum_etcd_snapshot_interval_seconds{job="kube-apiserver", instance="a"}', values: 1200x60}
+      - {series: 'kvorum_etcd_snapshot_interval_seconds{job="kube-apiserver", instance="a"}', values: 900x60}
       - {series: 'process_start_time_seconds{job="kube-apiserver", instance="a"}', values: 0x60}
       - {series: 'kvorum_etcd_snapshot_last_success_timestamp_seconds{job="kube-apiserver", instance="b"}', values: 60x60}
       - {series: 'process_start_time_seconds{job="kube-apiserver", instance="b"}', values: 0x60}
@@ -264,7 +264,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'kvorum_etcd_snapshot_last_success_timestamp_seconds{job="kube-apiserver", instance="a"}', values: 0x60}
-      - {series: 'kvorum_etcd_snapshot_interval_seconds{job="kube-apiserver", instance="a"}', values: 1200x60}
+      - {series: 'kvorum_etcd_snapshot_interval_seconds{job="kube-apiserver", instance="a"}', values: 900x60}
       - {series: 'process_start_time_seconds{job="kube-apiserver", instance="a"}', values: 600x60}
     alert_rule_test:
       - {eval_time: 50m, alertname: KvorumSnapshotTooOld}
@@ -282,7 +282,7 @@ tests:
     input_series:
       - {series: 'kvorum_etcd_snapshot_last_success_timestamp_seconds{job="kube-apiserver", instance="a"}', values: 0+60x60}
       - {series: 'kvorum_etcd_snapshot_last_upload_timestamp_seconds{job="kube-apiserver", instance="a"}', values: 0x60}
-      - {series: 'kvorum_etcd_snapshot_interval_seconds{job="kube-apiserver", instance="a"}', values: 1200x60}
+      - {series: 'kvorum_etcd_snapshot_interval_seconds{job="kube-apiserver", instance="a"}', values: 900x60}
       - {series: 'process_start_time_seconds{job="kube-apiserver", instance="a"}', values: 0x60}
     alert_rule_test:
       - eval_time: 41m
@@ -349,3 +349,18 @@ tests:
             exp_annotations:
               summary: Certificate ca on a expires within 7 days, or has expired.
               runbook_url: docs/operating/certificates.md#checking-expiry
+
+  - name: two servers report the same problem, and one has advice
+    interval: 1m
+    input_series:
+      - {series: 'kvorum_problem{job="kube-apiserver", instance="a", kind="DiskSpaceLow", object="h2", severity="warning"}', values: 1x5}
+      - {series: 'kvorum_problem{job="kube-apiserver", instance="b", kind="DiskSpaceLow", object="h2", severity="warning"}', values: 1x5}
+      - {series: 'kvorum_problem{job="kube-apiserver", instance="a", kind="FsyncSlow", object="h1", severity="advice"}', values: 1x5}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: KvorumProblem
+        exp_alerts:
+          - exp_labels: {kind: DiskSpaceLow, object: h2, severity: warning}
+            exp_annotations:
+              summary: The cluster has the problem DiskSpaceLow h2; k3s status shows its cause and remedy.
+              runbook_url: docs/reference/status.md#problems

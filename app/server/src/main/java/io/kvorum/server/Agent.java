@@ -2,6 +2,7 @@ package io.kvorum.server;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Clients;
+import io.kvorum.client.ObjectApi;
 import io.kvorum.client.TlsMaterial;
 import io.kvorum.controlplane.DataDirectoryLock;
 import io.kvorum.controlplane.FailoverProfile;
@@ -21,6 +22,7 @@ import io.kvorum.membership.node.NodeCredentials;
 import io.kvorum.membership.node.ServerCaDiscovery;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.proxy.ServiceRuleRepair;
 import io.kvorum.pki.ClusterCaTrustManager;
@@ -29,6 +31,9 @@ import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.Trust;
 import io.kvorum.server.config.AgentConfig;
+import io.kvorum.server.health.AgentChecks;
+import io.kvorum.server.health.NodeChecks;
+import io.kvorum.server.health.ProblemPublisher;
 import io.kvorum.server.node.AgentKubeconfigs;
 import io.kvorum.server.node.ControlPlaneAddresses;
 import io.kvorum.server.node.KubeletStartup;
@@ -159,6 +164,10 @@ public final class Agent implements AutoCloseable {
                             agent)
                     .start(parts, runtime);
         }
+        reportProblems(
+                agent,
+                clients.node(),
+                new ServerClient(servers, Trust.forServers(credentials.serverAuthorities(), credentials.kubelet())));
         followServers(
                 clients.proxy(),
                 balancer,
@@ -173,6 +182,19 @@ public final class Agent implements AutoCloseable {
         var arbiter = new RemoteArbiter(
                 new ServerClient(servers, Trust.forServers(credentials.serverAuthorities(), credentials.kubelet())));
         return parts.started("volume copies", VolumeStartup.onNode(kubelet, client, arbiter));
+    }
+
+    private void reportProblems(Kubelet kubelet, KubernetesClient client, ServerClient servers) {
+        NodeMonitor monitor = parts.started("node checks", NodeChecks.ofHost(config.dataDir(), config.node()));
+        KubeletStartup.addChecks(monitor, kubelet, config.node());
+        AgentChecks.addTo(monitor, taskRegistry, servers, clock);
+        parts.started(
+                        "problem publisher",
+                        new ProblemPublisher(
+                                monitor::problems,
+                                () -> kubelet.findNode(config.node().name()),
+                                new ObjectApi(client)))
+                .start();
     }
 
     private JoiningNode joiningNode() {
@@ -267,7 +289,8 @@ public final class Agent implements AutoCloseable {
                 FailoverProfile.of(settings.isEdgeFailOver()),
                 KubeletStartup.listener(
                         config.node(), credentials.kubeletServing(), Trust.in(credentials.clientAuthorities())),
-                new KubeletStartup.Keys(credentials.kubelet(), credentials.kubeletServing()));
+                new KubeletStartup.Keys(credentials.kubelet(), credentials.kubeletServing()),
+                List.of());
     }
 
     private void logProgress(String what) {

@@ -31,6 +31,7 @@ import io.kvorum.membership.UnreachableMembers;
 import io.kvorum.metrics.MetricsApi;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.proxy.ServiceRuleRepair;
 import io.kvorum.pki.ReloadableKeyManager;
@@ -40,10 +41,12 @@ import io.kvorum.secretsencryption.SecretsEncryption;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.failover.OutageReporter;
 import io.kvorum.server.health.HealthComponents;
+import io.kvorum.server.health.NodeChecks;
 import io.kvorum.server.health.ServerContext;
 import io.kvorum.server.host.C2CompilerPriority;
 import io.kvorum.server.host.ServerPorts;
 import io.kvorum.server.node.ControlPlaneAddresses;
+import io.kvorum.server.node.KubeletStartup;
 import io.kvorum.server.packaged.HelmControllerStartup;
 import io.kvorum.server.packaged.PackagedComponents;
 import io.kvorum.server.store.EmbeddedEtcd;
@@ -66,6 +69,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -104,7 +109,8 @@ final class Server implements AutoCloseable {
     private final @Nullable SelectedDatastore datastore;
 
     private final ServerStore store;
-    private Runnable handOverVirtualIps = () -> {};
+    private final NodeMonitor monitor;
+    private volatile @Nullable VirtualIps virtualIps;
     private Runnable rejectNewConnections = () -> {};
 
     /**
@@ -121,6 +127,7 @@ final class Server implements AutoCloseable {
         }
         try {
             C2CompilerPriority.giveWay();
+            monitor = parts.started("node checks", NodeChecks.ofServer(config));
             parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
             storageVersion = new StorageVersion(config.serverDirectory());
             storageVersion.rejectNewer();
@@ -158,7 +165,7 @@ final class Server implements AutoCloseable {
         logProgress("loaded keys and certificates");
         if (config.roles().isWitness()) {
             ClusterMembership membership = openStore(files);
-            new Witness(config, parts, taskRegistry, clock)
+            new Witness(config, parts, taskRegistry, monitor, clock)
                     .start(
                             (EmbeddedStore) store.store(),
                             files,
@@ -230,8 +237,11 @@ final class Server implements AutoCloseable {
                         api,
                         events,
                         snapshots,
-                        backups.backups(),
-                        volumes,
+                        List.of(volumes.statusSource(), backups.backups().statusSource()),
+                        monitor,
+                        () -> Optional.ofNullable(virtualIps)
+                                .map(VirtualIps::holdings)
+                                .orElse(Map.of()),
                         plane.metrics(),
                         taskRegistry,
                         clock),
@@ -357,14 +367,18 @@ final class Server implements AutoCloseable {
 
     private @Nullable Kubelet startVirtualIpsAndKubelet(
             @Nullable ServerNode node, ServerCertificates certificates, Serving serving) throws InterruptedException {
-        @Nullable VirtualIps virtualIps = null;
+        @Nullable VirtualIps started = null;
         if (VirtualIps.areConfigured(config)) {
-            virtualIps = parts.started("virtual IPs", new VirtualIps(config, store.store(), certificates, serving));
-            handOverVirtualIps = virtualIps::handOver;
+            started = parts.started("virtual IPs", new VirtualIps(config, store.store(), certificates, serving));
+            monitor.watch(started::problems);
+            virtualIps = started;
         }
         @Nullable Kubelet kubelet = node == null ? null : node.startKubelet(certificates, serving);
-        if (virtualIps != null && kubelet != null) {
-            virtualIps.followProxyOf(kubelet);
+        if (kubelet != null) {
+            KubeletStartup.addChecks(monitor, kubelet, config.node());
+            if (started != null) {
+                started.followProxyOf(kubelet);
+            }
         }
         return kubelet;
     }
@@ -486,7 +500,7 @@ final class Server implements AutoCloseable {
     public void close() {
         // Components wait for their threads to exit, which an interrupt would prevent.
         boolean wasInterrupted = Thread.interrupted();
-        handOverVirtualIps.run();
+        Optional.ofNullable(virtualIps).ifPresent(VirtualIps::handOver);
         rejectNewConnections();
         temporaryListener.close();
         stopComponents();

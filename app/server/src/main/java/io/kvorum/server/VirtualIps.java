@@ -3,7 +3,9 @@ package io.kvorum.server;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.kubelet.Kubelet;
+import io.kvorum.model.IpNetwork;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.health.NodeProblem;
 import io.kvorum.network.virtualip.Readiness;
 import io.kvorum.network.virtualip.VirtualAddresses;
 import io.kvorum.pki.ServerCertificates;
@@ -15,6 +17,8 @@ import io.kvorum.store.Store;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Enters this server into the elections for the virtual IPs of the API and of Services. Thread-safe. */
 final class VirtualIps implements AutoCloseable {
     private static final Duration NO_WAITING = Duration.ZERO;
+    private static final int MAX_REPORTED = 20;
 
     private final ShutdownStack parts = new ShutdownStack();
     private final ServerConfig config;
@@ -68,6 +73,19 @@ final class VirtualIps implements AutoCloseable {
 
     void followProxyOf(Kubelet started) {
         kubelet = started;
+    }
+
+    /** Returns true for each address that this server holds, and false for the others. */
+    Map<String, Boolean> holdings() {
+        Map<String, Boolean> holdings = new TreeMap<>();
+        usable.stream()
+                .limit(MAX_REPORTED)
+                .forEach(address -> holdings.put(IpNetwork.of(address).addressText(), addresses.holds(address)));
+        return holdings;
+    }
+
+    List<NodeProblem> problems() {
+        return addresses.problems();
     }
 
     /** Moves the addresses to other servers, and takes none afterwards. */

@@ -9,6 +9,7 @@ import io.kvorum.http.Endpoint;
 import io.kvorum.http.client.ServerClient;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.CertificateReport;
 import io.kvorum.pki.ReloadableKeyManager;
@@ -31,7 +32,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /** Starts what a witness runs besides its etcd member: the rotation of its certificates and token, and its status. Used by one thread. */
-record Witness(ServerConfig config, ShutdownStack parts, TaskRegistry tasks, InstantSource clock) {
+record Witness(ServerConfig config, ShutdownStack parts, TaskRegistry tasks, NodeMonitor monitor, InstantSource clock) {
     /** @param listen opens the HTTPS port */
     void start(
             EmbeddedStore store,
@@ -82,6 +83,7 @@ record Witness(ServerConfig config, ShutdownStack parts, TaskRegistry tasks, Ins
                 config.dataDir(),
                 new EtcdProbe(store, name, membership::servers),
                 tasks,
+                monitor::problems,
                 () -> new ServerClient(
                         membership.otherFullServers().stream().map(URI::create).toList(),
                         Trust.forServers(certificates.serverAuthorities(), identity)));

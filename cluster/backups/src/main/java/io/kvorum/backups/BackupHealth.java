@@ -2,9 +2,8 @@ package io.kvorum.backups;
 
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.state.TargetState;
-import io.kvorum.status.BackupStatus;
-import io.kvorum.status.HealthProblem;
-import io.kvorum.status.ProblemKind;
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.store.StoreException;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -69,13 +68,16 @@ final class BackupHealth {
                         orNull(each.getValue().savedAt()),
                         orNull(each.getValue().test().time())))
                 .toList();
-        return new BackupStatus.Report(
-                new BackupStatus(
-                        targets,
-                        volumes.stream()
-                                .map(volume -> summary(volume, states.values()))
-                                .toList()),
-                problems);
+        var status = new BackupStatus(
+                targets,
+                volumes.stream().map(volume -> summary(volume, states.values())).toList());
+        List<String> missing = status.claimsWithoutBackup();
+        if (!missing.isEmpty()) {
+            problems.add(ProblemKind.VOLUME_BACKUP_MISSING.of(
+                    "",
+                    "Volumes without a backup lose their data if their disk fails: %s.".formatted(firstOf(missing))));
+        }
+        return new BackupStatus.Report(status, problems);
     }
 
     static List<HealthProblem> problems(

@@ -12,17 +12,20 @@ import io.kvorum.client.NodeProxyRequest;
 import io.kvorum.files.Directories;
 import io.kvorum.restic.RepositoryFiles;
 import io.kvorum.snapshots.Snapshots;
-import io.kvorum.status.BackupStatus;
+import io.kvorum.status.StatusJson;
+import io.kvorum.status.StatusSource;
 import io.kvorum.supervisor.Route;
 import io.kvorum.supervisor.ServerComponent;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.NullNode;
 
 /** Wires one server's backups. Without a target, it starts no thread and writes nothing. */
 public final class Backups implements ServerComponent {
@@ -81,8 +84,15 @@ public final class Backups implements ServerComponent {
         }
     }
 
-    public BackupStatus.Report report() throws IOException {
-        return health.report();
+    public StatusSource statusSource() {
+        return new StatusSource(
+                "backups",
+                () -> {
+                    BackupStatus.Report report = health.report();
+                    return new StatusSource.Report(
+                            report.problems(), Map.of(BackupStatus.FIELD, StatusJson.write(report.status())));
+                },
+                Map.of(BackupStatus.FIELD, NullNode.getInstance()));
     }
 
     /** Returns a repository of a job that this server has given to its own node. */

@@ -5,7 +5,7 @@ import static io.kvorum.backups.Samples.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.backups.state.TargetState;
-import io.kvorum.status.HealthProblem;
+import io.kvorum.model.health.HealthProblem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

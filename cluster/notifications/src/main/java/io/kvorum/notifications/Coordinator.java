@@ -1,8 +1,8 @@
 package io.kvorum.notifications;
 
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.status.ClusterStatus;
-import io.kvorum.status.HealthProblem;
-import io.kvorum.status.ProblemKind;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -41,6 +41,7 @@ final class Coordinator {
     private final Map<String, String> peerRuns;
     private final boolean isRestart;
     private Duration lastCheck = Duration.ZERO;
+    private List<HealthProblem> advice = List.of();
 
     /** One run of this server, from its start to its stop. */
     record Run(String server, String id, String bootId, Supplier<Duration> uptime, InstantSource clock) {}
@@ -74,6 +75,7 @@ final class Coordinator {
     /** @param peers the current states of the other servers that are reachable */
     synchronized void check(ClusterStatus status, List<PeerState> peers) {
         lastCheck = run.uptime().get();
+        advice = status.advice();
         damper.observe(status, lastCheck);
         peers.forEach(this::merge);
         if (peers.stream().anyMatch(peer -> hasKeptSiteRunning(peer, status))) {
@@ -125,7 +127,9 @@ final class Coordinator {
         List<HealthProblem> reported = channel.outbox.open();
         List<HealthProblem> open = openProblems(reported, status);
         List<HealthProblem> started = new ArrayList<>(Notification.without(open, reported));
-        List<HealthProblem> resolved = Notification.without(reported, open);
+        List<HealthProblem> resolved = Notification.without(reported, open).stream()
+                .map(problem -> withReason(problem, status))
+                .toList();
         var event = started.isEmpty() ? Notification.Event.RECOVERY : Notification.Event.PROBLEM;
         if (channel.hasUnreportedOutage) {
             channel.hasUnreportedOutage = false;
@@ -144,11 +148,18 @@ final class Coordinator {
         }
     }
 
+    private static HealthProblem withReason(HealthProblem resolved, ClusterStatus status) {
+        return Notification.without(List.of(resolved), status.acknowledged()).isEmpty()
+                ? resolved.withMessage(resolved.message() + " An administrator has acknowledged this.")
+                : resolved;
+    }
+
     /** Pods keep running during a restart, so an unavailable workload is the only change that need not wait for the start to end. */
     private List<HealthProblem> openProblems(List<HealthProblem> reported, ClusterStatus status) {
         List<HealthProblem> open = damper.open(reported, status, lastCheck);
         if (!isStarting()) {
-            return open;
+            // The site is not healthy again while another problem waits for its delay.
+            return open.isEmpty() && !status.problemDetails().isEmpty() ? reported : open;
         }
         Stream<HealthProblem> workloads = Notification.without(open, reported).stream()
                 .filter(problem -> problem.is(ProblemKind.WORKLOAD_UNAVAILABLE));
@@ -202,6 +213,11 @@ final class Coordinator {
                 channel(receiver).outbox.open(),
                 event == Notification.Event.TEST ? List.of(Notification.TEST) : List.of(),
                 List.of());
+    }
+
+    /** Returns the advice of the last status. It is not queued, because it causes no notification of its own. */
+    synchronized List<HealthProblem> advice() {
+        return advice;
     }
 
     synchronized void finish(Receiver receiver, Notification notification) {

@@ -1,9 +1,10 @@
 package io.kvorum.notifications;
 
-import io.kvorum.status.HealthProblem;
-import io.kvorum.status.ProblemKind;
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.status.ClusterStatus;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -34,12 +35,6 @@ record Notification(
             "This is a test notification.",
             "No action is needed.");
 
-    private static final List<ProblemKind> BLOCKING_WRITES = List.of(
-            ProblemKind.QUORUM_LOST,
-            ProblemKind.DATASTORE_UNAVAILABLE,
-            ProblemKind.DATASTORE_FULL,
-            ProblemKind.DATASTORE_CORRUPT);
-
     /** The reason for a notification. */
     enum Event {
         PROBLEM,
@@ -56,12 +51,7 @@ record Notification(
     }
 
     String health() {
-        if (problems.isEmpty()) {
-            return "healthy";
-        }
-        return problems.stream().anyMatch(problem -> BLOCKING_WRITES.stream().anyMatch(problem::is))
-                ? "unavailable"
-                : "degraded";
+        return ClusterStatus.Health.of(problems).name().toLowerCase(Locale.ROOT);
     }
 
     String summary(String site) {

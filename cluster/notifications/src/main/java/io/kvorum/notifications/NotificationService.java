@@ -6,7 +6,6 @@ import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.client.ServerJson;
-import io.kvorum.model.Sha256;
 import io.kvorum.model.task.Threads;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.status.ClusterStatus;
@@ -40,6 +39,7 @@ public final class NotificationService implements ServerComponent {
     private final NotificationSettings settings;
     private final LocalServer server;
     private final Supplier<ClusterStatus> status;
+    private final String site;
     private final Path file;
     private final Coordinator.Run run;
     private final Coordinator coordinator;
@@ -61,6 +61,7 @@ public final class NotificationService implements ServerComponent {
         this.settings = settings;
         this.server = server;
         this.status = status;
+        this.site = settings.site(server.certificates());
         this.file = server.dataDirectory().resolve("server/notification-state");
         long startNanos = System.nanoTime();
         this.run = new Coordinator.Run(
@@ -127,8 +128,7 @@ public final class NotificationService implements ServerComponent {
         ServerJson.respond(
                 exchange,
                 200,
-                new TestReport(
-                        site(), tests.stream().map(CompletableFuture::join).toList()));
+                new TestReport(site, tests.stream().map(CompletableFuture::join).toList()));
     }
 
     private TestResult test(Receiver receiver) {
@@ -141,13 +141,8 @@ public final class NotificationService implements ServerComponent {
     }
 
     private ReceiverClient client(Receiver receiver) {
-        return clients.computeIfAbsent(receiver, _ -> new ReceiverClient(receiver, site(), settings.proxies()));
-    }
-
-    private String site() {
-        byte[] caKey =
-                server.certificates().serverCa().certificate().getPublicKey().getEncoded();
-        return settings.siteName().isEmpty() ? "kvorum-" + Sha256.hex(caKey).substring(0, 8) : settings.siteName();
+        return clients.computeIfAbsent(
+                receiver, _ -> new ReceiverClient(receiver, site, coordinator::advice, settings.proxies()));
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.kvorum.notifications;
 
-import io.kvorum.status.HealthProblem;
+import io.kvorum.model.health.HealthProblem;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;

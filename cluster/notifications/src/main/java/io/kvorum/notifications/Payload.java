@@ -1,6 +1,6 @@
 package io.kvorum.notifications;
 
-import io.kvorum.status.HealthProblem;
+import io.kvorum.model.health.HealthProblem;
 import io.kvorum.status.StatusJson;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -28,7 +28,7 @@ record Payload(Map<String, String> headers, String body) {
 
     private static final int MAX_LINE_BYTES = 900;
 
-    static Payload json(String site, Notification notification) {
+    static Payload json(String site, Notification notification, List<HealthProblem> advice) {
         ObjectNode body = JsonMapper.shared()
                 .createObjectNode()
                 .put("id", notification.id())
@@ -44,7 +44,7 @@ record Payload(Map<String, String> headers, String body) {
                 .addAll(notification.started().stream().map(StatusJson::write).toList());
         body.putArray("resolved")
                 .addAll(notification.resolved().stream().map(StatusJson::write).toList());
-        return of(body);
+        return of(body.set("advice", StatusJson.tree(advice)));
     }
 
     /** The zero-width spaces prevent mentions and links on services that accept Slack's format, but ignore {@code mrkdwn}. */

@@ -1,8 +1,9 @@
 package io.kvorum.notifications;
 
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.ProblemKind;
+import io.kvorum.model.health.ProblemScope;
 import io.kvorum.status.ClusterStatus;
-import io.kvorum.status.HealthProblem;
-import io.kvorum.status.ProblemKind;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -72,8 +73,23 @@ final class ProblemDamper {
         return !status.quorum().isPresent()
                 || status.problemDetails().stream()
                         .anyMatch(other -> other.id().equals(problem.kind())
+                                || hidesReport(other, problem)
+                                || (other.is(ProblemKind.CHECK_INCOMPLETE) && isOfScope(problem, ProblemScope.TENANT))
                                 || (other.is(ProblemKind.NODES_UNKNOWN) && problem.is(ProblemKind.NODE_NOT_READY))
                                 || (other.is(ProblemKind.WORKLOADS_UNKNOWN)
                                         && problem.is(ProblemKind.WORKLOAD_UNAVAILABLE)));
+    }
+
+    /** A node that is down no longer reports its problems. */
+    private static boolean hidesReport(HealthProblem cause, HealthProblem problem) {
+        return (cause.is(ProblemKind.SERVER_UNREACHABLE) || cause.is(ProblemKind.NODE_NOT_READY))
+                && isOfScope(problem, ProblemScope.REPORTED)
+                && cause.node().equals(problem.node());
+    }
+
+    private static boolean isOfScope(HealthProblem problem, ProblemScope scope) {
+        return ProblemKind.find(problem.kind())
+                .filter(kind -> kind.scope() == scope)
+                .isPresent();
     }
 }

@@ -1,9 +1,9 @@
 package io.kvorum.notifications;
 
+import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.snapshot.s3.BucketFailure;
 import io.kvorum.snapshot.s3.ProxyRules;
-import io.kvorum.status.HealthProblem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.HttpRetryException;
@@ -31,11 +31,13 @@ final class ReceiverClient {
 
     private final Receiver receiver;
     private final String site;
+    private final Supplier<List<HealthProblem>> advice;
     private final Supplier<HttpURLConnection> connections;
 
-    ReceiverClient(Receiver receiver, String site, ProxyRules proxies) {
+    ReceiverClient(Receiver receiver, String site, Supplier<List<HealthProblem>> advice, ProxyRules proxies) {
         this.receiver = receiver;
         this.site = site;
+        this.advice = advice;
         this.connections = proxies.connections(receiver.target());
     }
 
@@ -48,7 +50,7 @@ final class ReceiverClient {
     void send(Notification notification, boolean isBacklog) {
         try {
             BoundedCall.start(LIMIT, () -> switch (receiver.format()) {
-                        case JSON, HEARTBEAT -> post(Payload.json(site, notification));
+                        case JSON, HEARTBEAT -> post(Payload.json(site, notification, advice.get()));
                         case SLACK -> post(Payload.slack(site, notification));
                         case NTFY -> post(Payload.ntfy(site, notification));
                         case ALERTMANAGER -> postAlerts(notification, isBacklog);

@@ -3,11 +3,11 @@ package io.kvorum.notifications;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.host.DebianPackages;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.snapshot.s3.ProxyRules;
-import io.kvorum.status.HealthProblem;
-import io.kvorum.status.ProblemKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -102,7 +102,8 @@ class AlertmanagerTest {
     }
 
     private static ReceiverClient client(String site) {
-        return new ReceiverClient(Receiver.ofNotifyUrl(1, "alertmanager=" + url).orElseThrow(), site, ProxyRules.NONE);
+        return new ReceiverClient(
+                Receiver.ofNotifyUrl(1, "alertmanager=" + url).orElseThrow(), site, List::of, ProxyRules.NONE);
     }
 
     private static JsonNode alerts(String site) throws IOException {

@@ -3,8 +3,8 @@ package io.kvorum.notifications;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.status.HealthProblem;
-import io.kvorum.status.ProblemKind;
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.ProblemKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class CoordinatorTest {
     private static final HealthProblem SHOP = ProblemKind.WORKLOAD_UNAVAILABLE.of("shop", "No pod.");
@@ -37,6 +39,42 @@ class CoordinatorTest {
         startAll();
 
         assertThat(site.received).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(ProblemKind.class)
+    void everyKindOfProblemIsInNotificationsAndHeartbeats(ProblemKind kind) {
+        HealthProblem problem = kind.of("a1", "Marker.").with(HealthProblem.Severity.WARNING);
+        startAll();
+        problemFor(problem, 50, 0);
+        Notification first = site.received.getFirst();
+
+        assertThat(List.of(
+                        Payload.json("shop", first, List.of()),
+                        Payload.slack("shop", first),
+                        Payload.alerts("shop", first.problems(), null)))
+                .allSatisfy(payload -> assertThat(payload.body()).contains("Marker."));
+        assertThat(Payload.json("shop", first, List.of(kind.of("", "Advice."))).body())
+                .contains("Advice.");
+    }
+
+    @Test
+    void siteIsNotCalledHealthyWhileOneProblemReplacesAnother() {
+        startAll();
+        problemFor(NODE, 50, 20);
+        problemFor(ProblemKind.MEMORY_LOW.of("h1", "Low."), 50, 0);
+
+        assertThat(site.changes()).containsExactly("+NodeNotReady/a1", "+MemoryLow/h1 -NodeNotReady/a1");
+    }
+
+    @Test
+    void problemOfAHostStaysOpenWhileTheHostIsDown() {
+        startAll();
+        problemFor(ProblemKind.DISK_SPACE_LOW.of("h2", "Low."), 50, 0);
+        site.powerOff("h2");
+        site.runFor(200);
+
+        assertThat(site.changes()).containsExactly("+DiskSpaceLow/h2", "+ServerUnreachable/h2");
     }
 
     @Test

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.snapshot.s3.ProxyRules;
-import io.kvorum.status.HealthProblem;
-import io.kvorum.status.ProblemKind;
 import io.kvorum.status.StatusJson;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -113,7 +113,7 @@ class ReceiverClientTest {
     }
 
     private Request send(String url, List<HealthProblem> problems) {
-        new ReceiverClient(Receiver.ofNotifyUrl(1, url).orElseThrow(), "Köln", proxies)
+        new ReceiverClient(Receiver.ofNotifyUrl(1, url).orElseThrow(), "Köln", List::of, proxies)
                 .send(
                         new Notification(
                                 "1", Notification.Event.PROBLEM, Instant.EPOCH, "h1", problems, problems, List.of()),

@@ -1,8 +1,8 @@
 package io.kvorum.notifications;
 
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.status.ClusterStatus;
-import io.kvorum.status.HealthProblem;
-import io.kvorum.status.ProblemKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

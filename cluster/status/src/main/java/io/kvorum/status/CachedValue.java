@@ -31,6 +31,11 @@ final class CachedValue<T> implements Supplier<T> {
         return current().join().value();
     }
 
+    /** Makes the next call compute the value again. */
+    synchronized void forget() {
+        latest = null;
+    }
+
     private synchronized CompletableFuture<Computed<T>> current() {
         if (latest == null || isOutdated(latest)) {
             latest = CompletableFuture.supplyAsync(

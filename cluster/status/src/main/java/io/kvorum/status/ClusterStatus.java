@@ -1,11 +1,17 @@
 package io.kvorum.status;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import io.kvorum.model.health.HealthProblem;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * The health of the cluster as one server sees it.
@@ -14,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param problemDetails the reasons why the cluster is not healthy
  * @param nextExpiry the certificate that expires first
  * @param workloads null if they could not be listed, or the server runs an earlier release
- * @param backups null likewise
+ * @param site the site's name; empty from an earlier release
+ * @param advice the problems that need no action today
+ * @param acknowledged the problems that an administrator has acknowledged
+ * @param fields the top-level JSON fields that {@link StatusSource features} add
  */
 @JsonPropertyOrder({"time", "reportedBy", "health", "problems"})
 public record ClusterStatus(
@@ -29,15 +38,22 @@ public record ClusterStatus(
         Snapshots snapshots,
         @Nullable Certificate nextExpiry,
         @Nullable Workloads workloads,
-        @Nullable BackupStatus backups,
-        List<VolumeStatus> volumes) {
+        String site,
+        List<VirtualIp> virtualIps,
+        List<HealthProblem> advice,
+        List<HealthProblem> acknowledged,
+        @JsonIgnore Map<String, JsonNode> fields) {
     public ClusterStatus {
         problemDetails = List.copyOf(problemDetails);
         servers = List.copyOf(servers);
         nodes = List.copyOf(nodes);
+        virtualIps = List.copyOf(virtualIps);
+        advice = List.copyOf(advice);
+        acknowledged = List.copyOf(acknowledged);
+        fields = Collections.unmodifiableMap(new TreeMap<>(fields));
     }
 
-    /** A status without backups and replicated volumes. */
+    /** A status without virtual IPs, advice, acknowledgements and the fields of features. */
     public ClusterStatus(
             Instant time,
             String reportedBy,
@@ -62,34 +78,16 @@ public record ClusterStatus(
                 snapshots,
                 nextExpiry,
                 workloads,
-                null,
-                List.of());
+                "",
+                List.of(),
+                List.of(),
+                List.of(),
+                Map.of());
     }
 
-    ClusterStatus with(BackupStatus.Report report) {
-        return with(report.problems(), report.status(), volumes);
-    }
-
-    ClusterStatus with(VolumeStatus.Report report) {
-        return with(report.problems(), backups, report.volumes());
-    }
-
-    private ClusterStatus with(
-            List<HealthProblem> further, @Nullable BackupStatus newBackups, List<VolumeStatus> newVolumes) {
-        return new ClusterStatus(
-                time,
-                reportedBy,
-                health == Health.HEALTHY && !further.isEmpty() ? Health.DEGRADED : health,
-                Stream.concat(problemDetails.stream(), further.stream()).toList(),
-                quorum,
-                servers,
-                nodes,
-                datastore,
-                snapshots,
-                nextExpiry,
-                workloads,
-                newBackups,
-                newVolumes);
+    /** Returns a field of a feature, or a missing node. */
+    public JsonNode field(String name) {
+        return fields.getOrDefault(name, MissingNode.getInstance());
     }
 
     /** Returns one sentence for each problem. */
@@ -112,8 +110,19 @@ public record ClusterStatus(
         /** Writes work, but something needs attention. */
         DEGRADED,
         /** Writes do not work. */
-        UNAVAILABLE
+        UNAVAILABLE;
+
+        /** @param problems without advice and acknowledged ones */
+        public static Health of(List<HealthProblem> problems) {
+            if (problems.isEmpty()) {
+                return HEALTHY;
+            }
+            return problems.stream().anyMatch(HealthProblem::blocksWrites) ? UNAVAILABLE : DEGRADED;
+        }
     }
+
+    /** A virtual IP, and the reachable servers that hold it. */
+    public record VirtualIp(String address, List<String> holders) {}
 
     /** The availability of the datastore. {@code toleratedFailures} is the number of further servers that may fail. */
     public record Quorum(

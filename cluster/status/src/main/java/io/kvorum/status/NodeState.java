@@ -1,5 +1,7 @@
 package io.kvorum.status;
 
+import io.kvorum.model.health.NodeProblem;
+import io.kvorum.status.node.NodeProblemJson;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -10,6 +12,7 @@ import tools.jackson.databind.JsonNode;
  * @param address its {@code InternalIP}; empty if it has none
  * @param readyMessage the message of its Ready condition
  * @param dnsFailure the reason why its cluster DNS server cannot listen; null if there is none
+ * @param problems those that an agent reports about itself
  */
 public record NodeState(
         String name,
@@ -19,7 +22,8 @@ public record NodeState(
         List<String> roles,
         String version,
         @Nullable String dnsFailure,
-        List<String> unsupportedSettings) {
+        List<String> unsupportedSettings,
+        List<NodeProblem> problems) {
     private static final String ROLE = "node-role.kubernetes.io/";
     private static final String DNS_UNAVAILABLE = "ClusterDNSUnavailable";
 
@@ -47,7 +51,8 @@ public record NodeState(
                 UnsupportedSettings.parse(node.path("metadata")
                         .path("annotations")
                         .path(UnsupportedSettings.ANNOTATION)
-                        .asString("")));
+                        .asString("")),
+                NodeProblemJson.ofNode(node));
     }
 
     private static String field(JsonNode list, String type, String field) {

@@ -3,6 +3,7 @@ package io.kvorum.status;
 import io.kvorum.status.DatastoreProbe.Member;
 import io.kvorum.status.DatastoreProbe.Usage;
 import io.kvorum.status.workload.WorkloadMonitor;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodes null if they could not be listed
  * @param outage the reason why this server cannot use the datastore; null if it can
- * @param addonProblems the problems that packaged components report
+ * @param features the reports of the {@link StatusSource}s
  * @param workloads null if they could not be listed
  */
 record Observation(
@@ -22,20 +23,28 @@ record Observation(
         @Nullable List<NodeState> nodes,
         Datastore datastore,
         @Nullable String outage,
-        List<HealthProblem> addonProblems,
-        WorkloadMonitor.@Nullable Report workloads) {
+        List<StatusSource.Report> features,
+        WorkloadMonitor.@Nullable Report workloads,
+        List<Acknowledgement> acknowledgements) {
     Observation {
         servers = List.copyOf(servers);
-        addonProblems = List.copyOf(addonProblems);
+        features = List.copyOf(features);
+        acknowledgements = List.copyOf(acknowledgements);
         nodes = nodes == null ? null : List.copyOf(nodes);
     }
 
-    /** A server and its response. {@code report} is null if it is unreachable or runs an earlier release. */
+    /**
+     * A server and its response.
+     *
+     * @param report null if it is unreachable or runs an earlier release
+     * @param clockAhead relative to this server's clock; zero if it is unknown
+     */
     record Server(
             Member member,
             boolean isReachable,
             @Nullable ServerReport report,
-            @Nullable Long lagEntries) {
+            @Nullable Long lagEntries,
+            Duration clockAhead) {
         String name() {
             return report == null ? member.name() : report.name();
         }

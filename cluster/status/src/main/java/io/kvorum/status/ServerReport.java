@@ -1,12 +1,16 @@
 package io.kvorum.status;
 
+import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.task.TaskHealth;
 import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.status.ClusterStatus.Task;
+import io.kvorum.status.node.NodeProblemJson;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +32,8 @@ record ServerReport(
         @Nullable Certificate nextExpiry,
         @Nullable List<Task> tasks,
         SortedMap<String, String> waitingPods,
-        List<String> unsupportedSettings) {
+        List<String> unsupportedSettings,
+        Host host) {
     /** Keeps a report below the size that {@link PeerClient} accepts. */
     private static final int MAX_TASKS = 20;
 
@@ -38,6 +43,36 @@ record ServerReport(
             ClusterStatus.Snapshots snapshots,
             @Nullable Certificate nextExpiry,
             @Nullable List<Task> tasks) {}
+
+    /**
+     * The server's findings about itself, and the values that are compared with other servers.
+     *
+     * @param flags those that should be the same on all servers
+     * @param virtualIps true for each one that this server holds, and false for the others
+     * @param time null from an earlier release
+     */
+    record Host(
+            List<NodeProblem> problems,
+            Map<String, String> flags,
+            Map<String, Boolean> virtualIps,
+            @Nullable Instant time) {
+        private ObjectNode json() {
+            ObjectNode json = JsonNodeFactory.instance.objectNode().put("time", time == null ? null : time.toString());
+            json.set("problems", NodeProblemJson.write(problems));
+            flags.forEach(json.putObject("flags")::put);
+            virtualIps.forEach(json.putObject("virtualIps")::put);
+            return json;
+        }
+
+        private static Host of(JsonNode json) {
+            Map<String, String> flags = new TreeMap<>();
+            json.path("flags").forEachEntry((flag, value) -> flags.put(flag, value.asString("")));
+            Map<String, Boolean> virtualIps = new TreeMap<>();
+            json.path("virtualIps").forEachEntry((address, isHeld) -> virtualIps.put(address, isHeld.asBoolean(false)));
+            return new Host(
+                    NodeProblemJson.read(json.path("problems")), flags, virtualIps, StatusJson.time(json.path("time")));
+        }
+    }
 
     ServerReport {
         unsupportedSettings = List.copyOf(unsupportedSettings);
@@ -72,7 +107,7 @@ record ServerReport(
         waitingPods.entrySet().stream()
                 .limit(MAX_WAITING_PODS)
                 .forEach(pod -> waiting.put(pod.getKey(), pod.getValue()));
-        return json;
+        return json.set("host", host.json());
     }
 
     static ServerReport of(JsonNode json) {
@@ -94,6 +129,7 @@ record ServerReport(
                 StatusJson.certificate(json.path("nextExpiry")),
                 StatusJson.tasks(json.path("tasks")),
                 waitingPods,
-                UnsupportedSettings.parse(json.path("unsupportedSettings").asString("")));
+                UnsupportedSettings.parse(json.path("unsupportedSettings").asString("")),
+                Host.of(json.path("host")));
     }
 }

@@ -1,18 +1,22 @@
 package io.kvorum.status;
 
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.HealthProblem.Severity;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.status.ClusterStatus.Health;
 import io.kvorum.status.ClusterStatus.RestoreTest;
 import io.kvorum.status.ClusterStatus.Task;
+import io.kvorum.status.workload.ServiceMonitor;
 import io.kvorum.status.workload.WorkloadMonitor;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -20,6 +24,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Derives the cluster's status and its problems from an {@link Observation}, without I/O. Immutable. */
 final class StatusAssessment {
@@ -31,7 +36,6 @@ final class StatusAssessment {
      */
     private static final Duration MIN_VALIDITY = Duration.ofDays(30);
 
-    private static final int MAX_NODES = 5;
     private static final int MAX_TASKS = 3;
     private static final int MAX_WORKLOADS = 20;
     private static final int MAX_PODS = 5;
@@ -41,6 +45,7 @@ final class StatusAssessment {
     private final List<Observation.Server> servers;
     private final List<NodeState> nodes;
     private final ServerCount count;
+    private final NodeAssessment ofNodes;
 
     StatusAssessment(Observation seen) {
         this.seen = seen;
@@ -49,34 +54,22 @@ final class StatusAssessment {
                 .toList();
         this.nodes = seen.nodes() == null ? List.of() : seen.nodes();
         this.count = new ServerCount(servers);
+        this.ofNodes = new NodeAssessment(servers, nodes);
     }
 
-    ClusterStatus status() {
-        List<HealthProblem> problems = new ArrayList<>();
-        outage().ifPresent(problems::add);
-        seen.datastore().usage().alarms().forEach(alarm -> problems.add(alarm(alarm)));
-        boolean isUnavailable = !problems.isEmpty();
-        servers.forEach(server -> problem(server).ifPresent(problems::add));
-        servers.forEach(server -> problems.addAll(taskProblems(server)));
-        problems.addAll(nodeProblems());
-        problems.addAll(workloadProblems());
-        reports().forEach(report -> waitingPods(report).ifPresent(problems::add));
-        problems.addAll(dnsProblems());
-        problems.addAll(seen.addonProblems());
-        problems.addAll(settingsProblems());
-        Stream.of(
-                        quotaProblem(),
-                        overdue(ProblemKind.SNAPSHOT_OVERDUE, SnapshotState::isLocalOverdue, "saved"),
-                        overdue(ProblemKind.SNAPSHOT_UPLOAD_OVERDUE, SnapshotState::isS3Overdue, "uploaded to S3"),
-                        restoreProblem(),
-                        certificateProblem())
-                .flatMap(Optional::stream)
-                .forEach(problems::add);
+    ClusterStatus status(String site) {
+        Map<Boolean, List<HealthProblem>> byAcknowledgement =
+                problems().stream().collect(Collectors.partitioningBy(this::isAcknowledged));
+        Map<Boolean, List<HealthProblem>> byAdvice = byAcknowledgement.getOrDefault(false, List.of()).stream()
+                .collect(Collectors.partitioningBy(problem -> problem.severity() == Severity.ADVICE));
+        List<HealthProblem> problems = byAdvice.getOrDefault(false, List.of());
+        Map<String, JsonNode> fields = new TreeMap<>();
+        seen.features().forEach(report -> fields.putAll(report.fields()));
         WorkloadMonitor.Report workloads = seen.workloads();
         return new ClusterStatus(
                 seen.time(),
                 seen.reportedBy(),
-                isUnavailable ? Health.UNAVAILABLE : problems.isEmpty() ? Health.HEALTHY : Health.DEGRADED,
+                Health.of(problems),
                 problems,
                 quorum(),
                 servers.stream().map(this::summary).toList(),
@@ -87,7 +80,73 @@ final class StatusAssessment {
                         newest(ClusterStatus.Snapshots::s3),
                         restoreTest().orElse(null)),
                 nextExpiry().orElse(null),
-                workloads == null ? null : new ClusterStatus.Workloads(workloads.total(), workloads.available()));
+                workloads == null ? null : new ClusterStatus.Workloads(workloads.total(), workloads.available()),
+                site,
+                virtualIps(),
+                byAdvice.getOrDefault(true, List.of()),
+                byAcknowledgement.getOrDefault(true, List.of()),
+                fields);
+    }
+
+    private List<HealthProblem> problems() {
+        List<HealthProblem> problems = new ArrayList<>();
+        outage().ifPresent(problems::add);
+        seen.datastore().usage().alarms().forEach(alarm -> problems.add(alarm(alarm)));
+        servers.forEach(server -> problem(server).ifPresent(problems::add));
+        servers.forEach(server -> problems.addAll(taskProblems(server)));
+        reports().forEach(report -> undelivered(report).ifPresent(problems::add));
+        problems.addAll(nodeProblems());
+        problems.addAll(workloadProblems());
+        reports().forEach(report -> waitingPods(report).ifPresent(problems::add));
+        problems.addAll(ofNodes.others());
+        Stream.of(
+                        serverCountProblem(),
+                        quotaProblem(),
+                        overdue(ProblemKind.SNAPSHOT_OVERDUE, SnapshotState::isLocalOverdue, "saved"),
+                        overdue(ProblemKind.SNAPSHOT_UPLOAD_OVERDUE, SnapshotState::isS3Overdue, "uploaded to S3"),
+                        restoreProblem(),
+                        certificateProblem())
+                .flatMap(Optional::stream)
+                .forEach(problems::add);
+        seen.features().forEach(report -> problems.addAll(report.problems()));
+        WorkloadMonitor.Report workloads = seen.workloads();
+        problems.removeIf(problem -> workloads != null && ServiceMonitor.isConsequence(problem, workloads));
+        return problems;
+    }
+
+    private boolean isAcknowledged(HealthProblem problem) {
+        return seen.acknowledgements().stream().anyMatch(each -> each.covers(problem, seen.time()));
+    }
+
+    private List<ClusterStatus.VirtualIp> virtualIps() {
+        return reports()
+                .flatMap(report -> report.host().virtualIps().keySet().stream())
+                .distinct()
+                .sorted()
+                .map(address -> new ClusterStatus.VirtualIp(
+                        address,
+                        reports()
+                                .filter(report -> report.host().virtualIps().getOrDefault(address, false))
+                                .map(ServerReport::name)
+                                .toList()))
+                .toList();
+    }
+
+    /** Two voters are worse than one, because the failure of either stops writes. */
+    private Optional<HealthProblem> serverCountProblem() {
+        int voters = count.voters();
+        if (!seen.datastore().isReplicated() || voters == 0 || voters % 2 == 1) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                voters == 2
+                        ? ProblemKind.EVEN_SERVER_COUNT
+                                .of("", "The cluster has two voting servers, so writes stop if either fails.")
+                                .with(Severity.WARNING)
+                        : ProblemKind.EVEN_SERVER_COUNT.of(
+                                "",
+                                "The cluster has %d voting servers, and tolerates no more failures than with %d."
+                                        .formatted(voters, voters - 1)));
     }
 
     private Optional<HealthProblem> outage() {
@@ -173,8 +232,8 @@ final class StatusAssessment {
         if (!server.isReachable()) {
             return Optional.of(ProblemKind.SERVER_UNREACHABLE.of(
                     name,
-                    "Server %s (%s) is unreachable."
-                            .formatted(name, server.member().address())));
+                    "Server %s (%s) is unreachable.%s"
+                            .formatted(name, server.member().address(), consequences(server))));
         }
         if (server.report() != null && server.report().replica().problem() != null) {
             return Optional.of(ProblemKind.SERVER_UNHEALTHY.of(
@@ -190,6 +249,12 @@ final class StatusAssessment {
                 .filter(lag -> lag > MAX_LAG_ENTRIES)
                 .map(lag -> ProblemKind.REPLICA_LAGGING.of(
                         name, "The replica of server %s is %d entries behind.".formatted(name, lag)));
+    }
+
+    private String consequences(Observation.Server unreachable) {
+        boolean isAtLimit = seen.outage() == null && quorum().toleratedFailures() == 0;
+        return (ofNodes.isNotReady(unreachable.name()) ? " Its node is not ready." : "")
+                + (isAtLimit ? " Writes stop if another server fails." : "");
     }
 
     /** Omits the tasks that are retrying, because they are the consequence of another problem, such as a lost quorum. */
@@ -208,20 +273,23 @@ final class StatusAssessment {
                         server.name(), "More background tasks of server %s are broken.".formatted(server.name())));
     }
 
+    /** It is advice, because a notification about it could not be delivered either. */
+    private static Optional<HealthProblem> undelivered(ServerReport report) {
+        return Stream.ofNullable(report.tasks())
+                .flatMap(List::stream)
+                .filter(task -> !task.isBroken() && task.name().equals("notification-delivery"))
+                .map(task -> ProblemKind.NOTIFICATIONS_UNDELIVERED.of(
+                        report.name(),
+                        sentence("Server %s cannot deliver notifications".formatted(report.name()), task.message())))
+                .findFirst();
+    }
+
     private List<HealthProblem> nodeProblems() {
         if (seen.nodes() == null) {
             return List.of(ProblemKind.NODES_UNKNOWN.of(
                     "", "The API server of %s did not list the nodes.".formatted(seen.reportedBy())));
         }
-        List<HealthProblem> notReady = nodes.stream()
-                .filter(node -> !node.isReady())
-                .map(node -> ProblemKind.NODE_NOT_READY.of(
-                        node.name(), sentence("Node %s is not ready".formatted(node.name()), node.readyMessage())))
-                .toList();
-        return limited(
-                notReady,
-                MAX_NODES,
-                total -> ProblemKind.NODE_NOT_READY.of("", "In total, %d nodes are not ready.".formatted(total)));
+        return ofNodes.readiness();
     }
 
     private List<HealthProblem> workloadProblems() {
@@ -253,52 +321,8 @@ final class StatusAssessment {
                 report.name(), "Pods on %s wait for the quorum: %s%s.".formatted(report.name(), pods, rest)));
     }
 
-    /** Also reads the servers' tasks, because a node cannot update its conditions without a quorum. */
-    private List<HealthProblem> dnsProblems() {
-        SortedMap<String, String> failures = new TreeMap<>();
-        for (NodeState node : nodes) {
-            if (node.isReady() && node.dnsFailure() != null) {
-                failures.put(node.name(), node.dnsFailure());
-            }
-        }
-        reports()
-                .forEach(report -> Stream.ofNullable(report.tasks())
-                        .flatMap(List::stream)
-                        .filter(task -> task.name().equals("dns-start") && !task.isBroken())
-                        .forEach(task -> failures.putIfAbsent(report.name(), task.message())));
-        ProblemKind kind = ProblemKind.DNS_UNAVAILABLE;
-        List<HealthProblem> problems = failures.entrySet().stream()
-                .map(node -> kind.of(
-                        node.getKey(),
-                        sentence("Pods on node %s cannot resolve names".formatted(node.getKey()), node.getValue())))
-                .toList();
-        return limited(
-                problems, MAX_NODES, total -> kind.of("", "In total, %d nodes have no cluster DNS.".formatted(total)));
-    }
-
-    /** Prefers a server's own report, because a server may have no Node. */
-    private List<HealthProblem> settingsProblems() {
-        SortedMap<String, List<String>> settings = new TreeMap<>();
-        nodes.forEach(node -> settings.put(node.name(), node.unsupportedSettings()));
-        reports().forEach(report -> settings.put(report.name(), report.unsupportedSettings()));
-        ProblemKind kind = ProblemKind.SETTINGS_UNSUPPORTED;
-        List<HealthProblem> problems = settings.entrySet().stream()
-                .filter(node -> !node.getValue().isEmpty())
-                .map(node -> kind.of(
-                        node.getKey(),
-                        sentence(
-                                "Node %s has settings that have no effect".formatted(node.getKey()),
-                                String.join(", ", node.getValue()))))
-                .toList();
-        return limited(
-                problems,
-                MAX_NODES,
-                total -> kind.of("", "In total, %d nodes have settings that have no effect.".formatted(total)));
-    }
-
     /** @param summary returns the last sentence of a list that is too long, given the size of that list */
-    private static List<HealthProblem> limited(
-            List<HealthProblem> problems, int limit, IntFunction<HealthProblem> summary) {
+    static List<HealthProblem> limited(List<HealthProblem> problems, int limit, IntFunction<HealthProblem> summary) {
         return problems.size() <= limit
                 ? problems
                 : Stream.concat(problems.stream().limit(limit), Stream.of(summary.apply(problems.size())))

@@ -1,14 +1,18 @@
 package io.kvorum.status;
 
 import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.http.client.ServerRequest;
 import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.Trust;
 import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Requests the status from a server, with the administrator's certificate in this host's data directory. Thread-safe. */
@@ -57,6 +61,27 @@ public final class StatusClient {
         return post("/v1-k3s/status-link", JsonNode.class);
     }
 
+    /**
+     * Acknowledges a problem, and returns a confirmation.
+     *
+     * @param duration in Go's format; null for as long as the problem lasts
+     */
+    public String acknowledge(String problem, @Nullable String duration) {
+        String path = acknowledgementPath(problem)
+                + (duration == null ? "" : "&for=" + URLEncoder.encode(duration, StandardCharsets.UTF_8));
+        return post(path, ServerJson.Message.class).message();
+    }
+
+    /** Withdraws an acknowledgement, and returns a confirmation. */
+    public String unacknowledge(String problem) {
+        return send(ServerRequest.delete(acknowledgementPath(problem)), ServerJson.Message.class)
+                .message();
+    }
+
+    private static String acknowledgementPath(String problem) {
+        return AcknowledgementRoute.PATH + "?problem=" + URLEncoder.encode(problem, StandardCharsets.UTF_8);
+    }
+
     private <T> T send(ServerRequest request, Class<T> type) {
         try {
             return client.send(request.within(RESPONSE_LIMIT).connectingWithin(CONNECT_LIMIT, RESPONSE_LIMIT))
@@ -75,6 +100,7 @@ public final class StatusClient {
             case 0 ->
                 "no valid response from the server at %s (%s); run `k3s doctor` to find the cause"
                         .formatted(server, failure.reason());
+            case 400 -> failure.reason();
             case 404 -> "the server at %s runs an earlier release; upgrade and restart it".formatted(server);
             default ->
                 "the server at %s responded with status %d: %s".formatted(server, failure.status(), failure.reason());

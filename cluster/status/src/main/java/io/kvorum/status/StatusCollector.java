@@ -1,13 +1,17 @@
 package io.kvorum.status;
 
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.status.DatastoreProbe.Member;
 import io.kvorum.status.DatastoreProbe.Usage;
+import io.kvorum.status.rule.ClockOffsets;
 import io.kvorum.status.workload.Availability;
 import io.kvorum.status.workload.WorkloadMonitor;
 import io.kvorum.status.workload.WorkloadObjects;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +35,7 @@ final class StatusCollector {
     private final Peers peers;
     private final Listings listings;
     private final InstantSource clock;
+    private final String site;
     private final WorkloadMonitor monitor = new WorkloadMonitor(System::nanoTime);
 
     /** The source of other servers' reports; see {@link PeerClient#report}. */
@@ -38,18 +43,23 @@ final class StatusCollector {
         Optional<ServerReport> report(String address) throws IOException;
     }
 
-    /** The readers of API objects. {@code addonProblems} are the problems that packaged components report. */
+    /** The readers of API objects, and the checks of features. */
     record Listings(
             Callable<List<NodeState>> nodes,
             Callable<WorkloadObjects> workloads,
-            Callable<List<HealthProblem>> addonProblems) {}
+            Callable<List<Acknowledgement>> acknowledgements,
+            List<StatusSource> features) {}
+
+    private record Response(Optional<ServerReport> report, Duration clockAhead) {}
 
     StatusCollector(
+            String site,
             DatastoreProbe datastore,
             Supplier<ServerReport> self,
             Peers peers,
             Listings listings,
             InstantSource clock) {
+        this.site = site;
         this.datastore = datastore;
         this.self = self;
         this.peers = peers;
@@ -58,7 +68,10 @@ final class StatusCollector {
     }
 
     ClusterStatus collect() {
-        BoundedCall<List<HealthProblem>> addons = BoundedCall.start(LIMIT, listings.addonProblems());
+        List<BoundedCall<StatusSource.Report>> features = listings.features().stream()
+                .map(source -> BoundedCall.start(WORKLOAD_LIMIT, source.check()))
+                .toList();
+        BoundedCall<List<Acknowledgement>> acknowledgements = BoundedCall.start(LIMIT, listings.acknowledgements());
         BoundedCall<WorkloadObjects> workloads = BoundedCall.start(WORKLOAD_LIMIT, listings.workloads());
         BoundedCall<Optional<String>> outage = BoundedCall.start(LIMIT, datastore::outage);
         BoundedCall<Usage> usage = BoundedCall.start(LIMIT, datastore::usage);
@@ -82,12 +95,29 @@ final class StatusCollector {
                                 datastore.isReplicated(),
                                 usage.within(usageLimit).orElse(Usage.UNKNOWN)),
                         reason,
-                        addons.within(reason == null ? LIMIT : Duration.ZERO).orElse(List.of()),
+                        reports(features, reason == null),
                         workloads
                                 .within(WORKLOAD_LIMIT)
                                 .map(objects -> check(objects, servers))
-                                .orElse(null)))
-                .status();
+                                .orElse(null),
+                        acknowledgements
+                                .within(reason == null ? LIMIT : PeerClient.CONNECT_LIMIT)
+                                .orElse(List.of())))
+                .status(site);
+    }
+
+    /** A check that fails is a problem, because its result is unknown. During an outage of the datastore, it is a consequence. */
+    private List<StatusSource.Report> reports(List<BoundedCall<StatusSource.Report>> calls, boolean hasDatastore) {
+        List<StatusSource.Report> reports = new ArrayList<>();
+        for (int i = 0; i < calls.size(); i++) {
+            StatusSource source = listings.features().get(i);
+            HealthProblem incomplete = ProblemKind.CHECK_INCOMPLETE.of(
+                    source.subject(), "The server failed to check the %s.".formatted(source.subject()));
+            reports.add(calls.get(i)
+                    .within(hasDatastore ? WORKLOAD_LIMIT : PeerClient.CONNECT_LIMIT)
+                    .orElse(new StatusSource.Report(hasDatastore ? List.of(incomplete) : List.of(), source.unknown())));
+        }
+        return reports;
     }
 
     private WorkloadMonitor.Report check(WorkloadObjects objects, List<Observation.Server> servers) {
@@ -122,14 +152,19 @@ final class StatusCollector {
         Long before = datastore.replica().appliedIndex();
         List<Member> others =
                 members.stream().filter(member -> !member.isSelf()).toList();
-        List<BoundedCall<Optional<ServerReport>>> requests = others.stream()
-                .map(member -> BoundedCall.start(LIMIT, () -> peers.report(member.address())))
+        List<BoundedCall<Response>> requests = others.stream()
+                .map(member -> BoundedCall.start(LIMIT, () -> request(member)))
                 .toList();
         List<Observation.Server> servers = new ArrayList<>();
         for (int i = 0; i < others.size(); i++) {
-            Optional<Optional<ServerReport>> response = requests.get(i).within(LIMIT);
-            ServerReport report = response.orElse(Optional.empty()).orElse(null);
-            servers.add(new Observation.Server(others.get(i), response.isPresent(), report, lag(before, report)));
+            Optional<Response> response = requests.get(i).within(LIMIT);
+            ServerReport report = response.flatMap(Response::report).orElse(null);
+            servers.add(new Observation.Server(
+                    others.get(i),
+                    response.isPresent(),
+                    report,
+                    lag(before, report),
+                    response.map(Response::clockAhead).orElse(Duration.ZERO)));
         }
         Long newest = servers.stream()
                 .map(server -> server.report() == null
@@ -141,8 +176,19 @@ final class StatusCollector {
         ServerReport own = self.get();
         members.stream()
                 .filter(Member::isSelf)
-                .forEach(member -> servers.addFirst(new Observation.Server(member, true, own, lag(newest, own))));
+                .forEach(member ->
+                        servers.addFirst(new Observation.Server(member, true, own, lag(newest, own), Duration.ZERO)));
         return withoutAliases(servers);
+    }
+
+    private Response request(Member member) throws IOException {
+        Instant sent = clock.instant();
+        Optional<ServerReport> report = peers.report(member.address());
+        return new Response(
+                report,
+                report.map(known -> known.host().time())
+                        .map(time -> ClockOffsets.ahead(sent, time, clock.instant()))
+                        .orElse(Duration.ZERO));
     }
 
     private static @Nullable Long lag(@Nullable Long reference, @Nullable ServerReport report) {

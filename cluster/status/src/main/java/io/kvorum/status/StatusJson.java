@@ -1,6 +1,9 @@
 package io.kvorum.status;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.HealthProblem.Severity;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.status.ClusterStatus.Datastore;
 import io.kvorum.status.ClusterStatus.Health;
@@ -11,11 +14,13 @@ import io.kvorum.status.ClusterStatus.Server;
 import io.kvorum.status.ClusterStatus.Snapshots;
 import io.kvorum.status.ClusterStatus.Task;
 import io.kvorum.status.ClusterStatus.Workloads;
-import io.kvorum.status.HealthProblem.Severity;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
@@ -31,6 +36,10 @@ import tools.jackson.databind.node.ObjectNode;
  * field by field, because Jackson's analysis of these records would noticeably slow {@code k3s status}.
  */
 public final class StatusJson {
+    private static final Set<String> OWN_FIELDS = Set.of(
+            "time reportedBy health problems problemDetails quorum servers nodes datastore snapshots nextExpiry workloads site virtualIps advice acknowledged"
+                    .split(" "));
+
     /** Writes times in whole seconds, and holds the mapper so that commands do not create it. */
     private static final class Writer extends ValueSerializer<Instant> {
         static final JsonMapper MAPPER = JsonMapper.builder()
@@ -41,7 +50,7 @@ public final class StatusJson {
 
         @Override
         public void serialize(Instant time, JsonGenerator out, SerializationContext context) {
-            out.writeString(time.truncatedTo(ChronoUnit.SECONDS).toString());
+            out.writeString(text(time));
         }
     }
 
@@ -49,7 +58,17 @@ public final class StatusJson {
 
     /** Writes a status, or a record that contains parts of one. */
     public static ObjectNode write(Record status) {
-        return Writer.MAPPER.valueToTree(status);
+        ObjectNode json = Writer.MAPPER.valueToTree(status);
+        return status instanceof ClusterStatus whole ? json.setAll(whole.fields()) : json;
+    }
+
+    /** Writes a list of records. */
+    public static JsonNode tree(List<? extends Record> parts) {
+        return Writer.MAPPER.valueToTree(parts);
+    }
+
+    static String text(Instant time) {
+        return time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     /** @throws RuntimeException if the document is not a status */
@@ -70,28 +89,50 @@ public final class StatusJson {
                 snapshots(json.path("snapshots")),
                 certificate(json.path("nextExpiry")),
                 workloads(json.path("workloads")),
-                BackupStatus.read(json.path("backups")),
-                VolumeStatus.read(json.path("volumes")));
+                json.path("site").asString(""),
+                virtualIps(json.path("virtualIps")),
+                problemList(json.path("advice")),
+                problemList(json.path("acknowledged")),
+                json.propertyStream()
+                        .filter(field -> !OWN_FIELDS.contains(field.getKey()))
+                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+    }
+
+    private static List<ClusterStatus.VirtualIp> virtualIps(JsonNode list) {
+        return list.valueStream()
+                .map(json ->
+                        new ClusterStatus.VirtualIp(json.path("address").asString(""), strings(json.path("holders"))))
+                .toList();
     }
 
     /** Reads the problems of a status document of any release. */
     public static List<HealthProblem> problems(JsonNode status) {
         return status.has("problemDetails")
-                ? status.path("problemDetails")
-                        .valueStream()
-                        .map(StatusJson::problem)
-                        .toList()
+                ? problemList(status.path("problemDetails"))
                 : status.path("problems")
                         .valueStream()
                         .map(message -> ProblemKind.UNCLASSIFIED.of("", message.asString("")))
                         .toList();
     }
 
+    public static List<HealthProblem> problemList(JsonNode list) {
+        return list.valueStream().map(StatusJson::problem).toList();
+    }
+
+    /** A severity of a later release counts as a warning. */
+    static Severity severity(JsonNode json) {
+        return switch (json.asString("")) {
+            case "critical" -> Severity.CRITICAL;
+            case "advice" -> Severity.ADVICE;
+            default -> Severity.WARNING;
+        };
+    }
+
     public static HealthProblem problem(JsonNode json) {
         return new HealthProblem(
                 json.path("kind").asString(""),
                 json.path("object").asString(""),
-                json.path("severity").asString("").equals("critical") ? Severity.CRITICAL : Severity.WARNING,
+                severity(json.path("severity")),
                 json.path("message").asString(""),
                 json.path("action").asString(""));
     }
@@ -124,7 +165,7 @@ public final class StatusJson {
     }
 
     /** Reads a server's {@code tasks}; null if the server did not report them. */
-    public static @Nullable List<Task> tasks(JsonNode json) {
+    static @Nullable List<Task> tasks(JsonNode json) {
         return json.isArray()
                 ? json.valueStream()
                         .map(task -> new Task(
@@ -170,11 +211,15 @@ public final class StatusJson {
         return json.isNumber() ? json.asLong() : null;
     }
 
-    static @Nullable String string(JsonNode json) {
+    static List<String> strings(JsonNode list) {
+        return list.valueStream().map(value -> value.asString("")).toList();
+    }
+
+    public static @Nullable String string(JsonNode json) {
         return json.isString() ? json.asString() : null;
     }
 
-    static @Nullable Instant time(JsonNode json) {
+    public static @Nullable Instant time(JsonNode json) {
         return json.isString() ? Instant.parse(json.asString()) : null;
     }
 }

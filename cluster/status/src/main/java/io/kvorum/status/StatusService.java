@@ -2,7 +2,9 @@ package io.kvorum.status;
 
 import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.Version;
-import io.kvorum.model.task.BoundedCall;
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.NodeProblem;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.CertificateReport;
 import io.kvorum.pki.PkiException;
@@ -11,6 +13,7 @@ import io.kvorum.pki.Trust;
 import io.kvorum.snapshots.SnapshotHealth;
 import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.status.workload.ObjectSource;
+import io.kvorum.status.workload.ServiceMonitor;
 import io.kvorum.status.workload.WorkloadObjects;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.Route;
@@ -23,9 +26,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -50,21 +53,34 @@ public final class StatusService implements ServerComponent {
     private final TaskRegistry tasks;
     private final InstantSource clock;
     private final Supplier<Optional<Certificate>> nextExpiry;
-    private final Supplier<ClusterStatus> status;
+    private final Acknowledgements acknowledgements;
+    private final CachedValue<ClusterStatus> status;
     private final long startNanos = System.nanoTime();
 
     /** This server. {@code port} is its HTTPS port, on which it also queries the other servers. */
     public record LocalServer(
             String name,
+            String site,
             int port,
             Path dataDirectory,
             ServerCertificates certificates,
             ClusterApi api,
             ObjectSource objects,
+            LocalState state,
+            List<StatusSource> features) {}
+
+    /**
+     * The state that this server reports to the others. The suppliers must not block.
+     *
+     * @param flags those that should be the same on all servers
+     * @param virtualIps true for each one that this server holds, and false for the others
+     */
+    public record LocalState(
             Supplier<SortedMap<String, String>> waitingPods,
             List<String> unsupportedSettings,
-            Callable<BackupStatus.Report> backups,
-            Callable<VolumeStatus.Report> volumes) {}
+            Supplier<List<NodeProblem>> problems,
+            Map<String, String> flags,
+            Supplier<Map<String, Boolean>> virtualIps) {}
 
     /** @param snapshots supplies the state of this server's snapshots; empty with an external datastore */
     public StatusService(
@@ -86,21 +102,25 @@ public final class StatusService implements ServerComponent {
                 CERTIFICATE_LIFETIME,
                 System::nanoTime);
         var peers = new PeerClient(tls, server.port());
+        this.acknowledgements = new Acknowledgements(server.api());
         var listings = new StatusCollector.Listings(
                 server.objects().summaries("", "nodes", "", NodeState::of),
                 WorkloadObjects.reader(server.objects()),
-                this::addonProblems);
-        var collector = new StatusCollector(datastore, this::report, peers::report, listings, clock);
-        this.status = new CachedValue<>(() -> collect(collector), STATUS_LIFETIME, System::nanoTime);
+                acknowledgements::list,
+                Stream.concat(
+                                Stream.of(
+                                        StatusSource.ofProblems("packaged components", this::addonProblems),
+                                        StatusSource.ofProblems(
+                                                "Services",
+                                                new ServiceMonitor(server.objects(), System::nanoTime)::check)),
+                                server.features().stream())
+                        .toList());
+        var collector = new StatusCollector(server.site(), datastore, this::report, peers::report, listings, clock);
+        this.status = new CachedValue<>(collector::collect, STATUS_LIFETIME, System::nanoTime);
     }
 
-    private ClusterStatus collect(StatusCollector collector) {
-        var backups = BoundedCall.start(PeerClient.RESPONSE_LIMIT, server.backups());
-        var volumes = BoundedCall.start(PeerClient.RESPONSE_LIMIT, server.volumes());
-        ClusterStatus collected = collector.collect();
-        Duration limit = collected.quorum().isPresent() ? PeerClient.RESPONSE_LIMIT : PeerClient.CONNECT_LIMIT;
-        ClusterStatus withVolumes = volumes.within(limit).map(collected::with).orElse(collected);
-        return backups.within(limit).map(withVolumes::with).orElse(withVolumes);
+    public Acknowledgements acknowledgements() {
+        return acknowledgements;
     }
 
     /** Returns the status, which is at most a second old. Blocks while it is collected. */
@@ -117,6 +137,7 @@ public final class StatusService implements ServerComponent {
     public List<Route> routes() {
         List<String> get = List.of("GET");
         return List.of(
+                new AcknowledgementRoute(acknowledgements, this::status, status::forget).route(),
                 Route.of(
                         PATH,
                         get,
@@ -130,6 +151,7 @@ public final class StatusService implements ServerComponent {
     }
 
     private ServerReport report() {
+        LocalState state = server.state();
         Duration uptime = Duration.ofNanos(System.nanoTime() - startNanos);
         return new ServerReport(
                 server.name(),
@@ -141,8 +163,13 @@ public final class StatusService implements ServerComponent {
                         .orElse(SnapshotState.NONE),
                 nextExpiry.get().orElse(null),
                 ServerReport.unhealthy(tasks.all()),
-                server.waitingPods().get(),
-                server.unsupportedSettings());
+                state.waitingPods().get(),
+                state.unsupportedSettings(),
+                new ServerReport.Host(
+                        state.problems().get(),
+                        state.flags(),
+                        state.virtualIps().get(),
+                        clock.instant()));
     }
 
     static Supplier<Optional<Certificate>> nextExpiry(Path dataDirectory, InstantSource clock) {

@@ -7,13 +7,16 @@ import io.kvorum.http.client.ServerJson;
 import io.kvorum.http.client.ServerRequest;
 import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.model.Version;
+import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.supervisor.RequestRejected;
 import io.kvorum.supervisor.Route;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -21,10 +24,16 @@ import java.util.function.Supplier;
 /**
  * The status routes of a witness: its own report, and the cluster's status from one of the servers. Thread-safe.
  *
+ * @param problems those of this host
  * @param servers creates a client of the other servers
  */
 public record WitnessStatus(
-        String name, Path dataDirectory, DatastoreProbe datastore, TaskRegistry tasks, Supplier<ServerClient> servers) {
+        String name,
+        Path dataDirectory,
+        DatastoreProbe datastore,
+        TaskRegistry tasks,
+        Supplier<List<NodeProblem>> problems,
+        Supplier<ServerClient> servers) {
     public List<Route> routes(InstantSource clock) {
         Supplier<Optional<ClusterStatus.Certificate>> nextExpiry = StatusService.nextExpiry(dataDirectory, clock);
         return List.of(
@@ -32,7 +41,9 @@ public record WitnessStatus(
                 route(
                         StatusService.REPORT_PATH,
                         exchange -> ServerJson.respond(
-                                exchange, 200, report(nextExpiry.get()).json())));
+                                exchange,
+                                200,
+                                report(nextExpiry.get(), clock.instant()).json())));
     }
 
     private static Route route(String path, Endpoint endpoint) {
@@ -52,7 +63,7 @@ public record WitnessStatus(
         exchange.respond(200, "application/json", status);
     }
 
-    private ServerReport report(Optional<ClusterStatus.Certificate> nextExpiry) {
+    private ServerReport report(Optional<ClusterStatus.Certificate> nextExpiry, Instant now) {
         return new ServerReport(
                 name,
                 Version.CURRENT.kubernetes(),
@@ -61,6 +72,7 @@ public record WitnessStatus(
                 nextExpiry.orElse(null),
                 ServerReport.unhealthy(tasks.all()),
                 new TreeMap<>(),
-                List.of());
+                List.of(),
+                new ServerReport.Host(problems.get(), Map.of(), Map.of(), now));
     }
 }

@@ -19,6 +19,8 @@ class StatusJsonTest {
             "snapshots":{"local":"2026-01-02T03:00:00Z","s3":null,\
             "restoreTest":{"time":"2026-01-02T03:01:00Z","snapshot":"s","passed":false,"skipped":true,"message":"n"}},\
             "nextExpiry":{"name":"c","expires":"2027-01-02T03:04:05Z"},"workloads":{"total":2,"available":1},\
+            "site":"shop","virtualIps":[{"address":"10.0.0.100","holders":["a"]}],\
+            "advice":[{"kind":"k","object":"","severity":"advice","message":"m","action":"x"}],"acknowledged":[],\
             "backups":{"targets":[{"name":"peers","saved":"2026-01-02T03:00:00Z","tested":null}],\
             "volumes":[{"claim":"n/c","name":"v","node":"a","time":null,"consistency":null}]},\
             "volumes":[{"name":"v","claim":"","sizeBytes":3,"state":"Healthy","message":"",\
@@ -28,12 +30,13 @@ class StatusJsonTest {
             {"time":"2026-01-02T03:04:05Z","reportedBy":"a","health":"unavailable","problems":[],"problemDetails":[],\
             "quorum":{"present":false,"leader":null,"voters":0,"reachableVoters":0,"toleratedFailures":0},"servers":[],"nodes":[],\
             "datastore":{"kind":"SQLite","sizeBytes":null,"quotaBytes":null},"snapshots":{"local":null,"s3":null,"restoreTest":null},\
-            "nextExpiry":null,"workloads":null,"backups":null,"volumes":[]}""";
+            "nextExpiry":null,"workloads":null,"site":"","virtualIps":[],"advice":[],"acknowledged":[],"backups":null,"volumes":[]}""";
 
     private static final String EMPTY_REPORT = """
             {"name":"a","version":"","leader":false,"connected":false,"appliedIndex":null,"sizeBytes":null,"problem":null,\
             "unsupportedSettings":"","localSnapshotOverdue":false,"s3SnapshotOverdue":false,\
-            "snapshots":{"local":null,"s3":null,"restoreTest":null},"nextExpiry":null,"tasks":null,"waitingPods":{}}""";
+            "snapshots":{"local":null,"s3":null,"restoreTest":null},"nextExpiry":null,"tasks":null,"waitingPods":{},\
+            "host":{"time":null,"problems":[],"flags":{},"virtualIps":{}}}""";
 
     @Test
     void statusKeepsItsFieldsAndTheirOrder() {
@@ -48,10 +51,12 @@ class StatusJsonTest {
 
     @Test
     void statusOfAnotherReleaseIsRead() {
-        assertThat(rewritten(EMPTY.replace("\"workloads\":null,\"backups\":null,\"volumes\":[]", "\"future\":1")))
+        assertThat(rewritten(EMPTY.replaceFirst("\"workloads.*\"acknowledged\":\\[],", "")))
                 .isEqualTo(EMPTY);
+        assertThat(json(rewritten(EMPTY.replace("volumes", "future"))).has("future"))
+                .isTrue();
         assertThat(rewritten(FULL.replace("critical", "future"))).isEqualTo(FULL.replace("critical", "warning"));
-        assertThat(rewritten(FULL.replace("severity", "future"))).isEqualTo(FULL.replace("critical", "warning"));
+        assertThat(rewritten(FULL.replaceFirst("severity", "future"))).isEqualTo(FULL.replace("critical", "warning"));
     }
 
     @Test

@@ -1,13 +1,12 @@
 package io.kvorum.volumes;
 
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.replication.Copy;
 import io.kvorum.replication.CopyReport;
 import io.kvorum.replication.CopyReport.Activity;
 import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.replication.VolumeRecord;
-import io.kvorum.status.HealthProblem;
-import io.kvorum.status.ProblemKind;
-import io.kvorum.status.VolumeStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

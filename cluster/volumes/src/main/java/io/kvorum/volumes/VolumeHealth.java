@@ -1,10 +1,9 @@
 package io.kvorum.volumes;
 
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.replication.NodeStorage;
 import io.kvorum.replication.ReplicatedVolume;
-import io.kvorum.status.HealthProblem;
-import io.kvorum.status.ProblemKind;
-import io.kvorum.status.VolumeStatus;
 import io.kvorum.status.workload.ObjectSource;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

@@ -3,7 +3,8 @@ package io.kvorum.volumes;
 import io.kvorum.http.Exchange;
 import io.kvorum.replication.Arbiter;
 import io.kvorum.replication.ReplicationJson;
-import io.kvorum.status.VolumeStatus;
+import io.kvorum.status.StatusJson;
+import io.kvorum.status.StatusSource;
 import io.kvorum.status.workload.ObjectSource;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.RequestRejected;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -45,8 +47,15 @@ public final class VolumeService implements ServerComponent {
         return new DatastoreArbiter(store, node);
     }
 
-    public VolumeStatus.Report report() throws IOException {
-        return health.report();
+    public StatusSource statusSource() {
+        return new StatusSource(
+                "replicated volumes",
+                () -> {
+                    VolumeStatus.Report report = health.report();
+                    return new StatusSource.Report(
+                            report.problems(), Map.of(VolumeStatus.FIELD, StatusJson.tree(report.volumes())));
+                },
+                Map.of(VolumeStatus.FIELD, StatusJson.tree(List.of())));
     }
 
     @Override
@@ -80,7 +89,7 @@ public final class VolumeService implements ServerComponent {
         respond(
                 exchange,
                 switch (parameter.apply("operation")) {
-                    case "list" -> report().volumes();
+                    case "list" -> health.report().volumes();
                     case "promote" ->
                         operations.promote(
                                 target,

@@ -18,6 +18,7 @@ import io.kvorum.kubelet.server.KubeletEndpoint;
 import io.kvorum.kubelet.server.KubeletListeners;
 import io.kvorum.kubelet.volume.LocalPathDirectories;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.TaskRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -88,7 +89,7 @@ public final class Kubelet implements AutoCloseable {
         this.nodes = context.proxyInformers().of(Node.class);
         context.onNodeChange(node -> ownNodeListener.accept(node));
         this.health = new HealthEndpoint(tasks);
-        this.registration = parts.started("node registration", new NodeRegistration(context, tasks));
+        this.registration = parts.started("node registration", new NodeRegistration(context, tasks, this::obstacle));
         this.network = parts.started("pod network", new PodNetworking(context, proxyClient, registration));
         this.podRuntime = parts.started("pod runtime", new PodRuntime(context, registration, network));
     }
@@ -108,6 +109,15 @@ public final class Kubelet implements AutoCloseable {
         registration.start();
         network.start();
         podRuntime.start();
+    }
+
+    /** Returns the reason why no pod could work on this node. */
+    private Optional<String> obstacle() {
+        return context.runtime().snapshotterFailure().or(network.checks()::missingRules);
+    }
+
+    public void addChecksTo(NodeMonitor monitor) {
+        network.checks().addTo(monitor);
     }
 
     private static void createDirectories(KubeletConfig config) {

@@ -22,13 +22,14 @@ final class NodeRegistration implements AutoCloseable {
     private final NodeHealthCheck healthCheck;
     private final NodeStatusReporter statusReporter;
 
-    NodeRegistration(KubeletContext context, TaskRegistry tasks) {
+    /** @param obstacle a further reason why the node is not Ready */
+    NodeRegistration(KubeletContext context, TaskRegistry tasks, Supplier<Optional<String>> obstacle) {
         this.config = context.config();
         this.cachedNode = context.cachedNode();
         this.healthCheck = new NodeHealthCheck(
                 context.runtime().cri(),
                 tasks,
-                context.runtime()::isUp,
+                new NodeHealthCheck.Readiness(context.runtime()::isUp, obstacle),
                 context.pressure()::look,
                 this::volumesInUse,
                 context.devices()::counts);

@@ -22,6 +22,7 @@ import io.kvorum.kubelet.containerd.NodePrograms;
 import io.kvorum.kubelet.containerd.PodNetwork;
 import io.kvorum.kubelet.containerd.RuntimeEndpoints;
 import io.kvorum.kubelet.containerd.RuntimeNetwork;
+import io.kvorum.kubelet.containerd.SnapshotterTrial;
 import io.kvorum.kubelet.image.CredentialProviders;
 import io.kvorum.kubelet.image.ImagePulls;
 import io.kvorum.kubelet.image.ImageSync;
@@ -83,6 +84,7 @@ public final class NodeRuntime implements AutoCloseable {
     private final BackgroundTask syncTask;
 
     private volatile Optional<RuntimeException> failure = Optional.empty();
+    private volatile Optional<String> snapshotterFailure = Optional.empty();
     /** False for an external runtime other than containerd. */
     private volatile boolean canImport = true;
 
@@ -200,6 +202,10 @@ public final class NodeRuntime implements AutoCloseable {
                     ImageSync.begin(plan.paths().containerdRoot().resolve(ImageSync.FILE));
                 }
                 containerd.start();
+                snapshotterFailure = SnapshotterTrial.failure(
+                        settings.defaults().snapshotter(),
+                        settings.programs().containerd(),
+                        plan.paths().containerdRoot().resolve(".overlay-trial"));
             }
             importTask.start();
         } catch (RuntimeException | Error e) { // the top of the thread
@@ -380,6 +386,11 @@ public final class NodeRuntime implements AutoCloseable {
     /** Only a call shows whether an external runtime is up. */
     boolean isUp() {
         return isExternal() || containerd.isUp();
+    }
+
+    /** Returns the reason why the embedded containerd cannot create a container's file system. */
+    Optional<String> snapshotterFailure() {
+        return snapshotterFailure;
     }
 
     CriClient cri() {

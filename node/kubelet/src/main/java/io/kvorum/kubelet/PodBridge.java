@@ -36,6 +36,7 @@ final class PodBridge implements AutoCloseable {
     private final BridgeRepair repair = new BridgeRepair();
     private final BackgroundTask task;
     private volatile List<IpNetwork> podCidrs = List.of();
+    private volatile int configuredMtuBytes = DEFAULT_MTU_BYTES;
 
     PodBridge(KubeletContext context, List<OverlayConfig> overlays, AddressRequests requests) {
         this.config = context.config();
@@ -83,6 +84,11 @@ final class PodBridge implements AutoCloseable {
         task.start();
     }
 
+    /** Returns the MTU that new pods get. */
+    int configuredMtuBytes() {
+        return configuredMtuBytes;
+    }
+
     private List<IpNetwork> podCidrsOf(Node node) {
         return inOwnFamilies(NodeClaims.podCidrs(node).stream());
     }
@@ -95,7 +101,8 @@ final class PodBridge implements AutoCloseable {
         if (cidrs.isEmpty()) {
             return false;
         }
-        new BridgeNetwork(config.paths().cniConfig(), config.paths().cniPlugins(), mtuBytes(), requests)
+        configuredMtuBytes = mtuBytes();
+        new BridgeNetwork(config.paths().cniConfig(), config.paths().cniPlugins(), configuredMtuBytes, requests)
                 .setUp(cidrs.stream().map(IpNetwork::toString).toList());
         podCidrs = cidrs;
         return true;

@@ -60,6 +60,7 @@ final class PodNetworking implements AutoCloseable {
     private final TrafficGate gate;
     private final DnsScope dnsScope;
     private final ServiceProxy proxy;
+    private final NetworkChecks checks;
     private final StartupSequence startup;
     private final CountDownLatch configured = new CountDownLatch(1);
     private final CountDownLatch running = new CountDownLatch(1);
@@ -103,6 +104,9 @@ final class PodNetworking implements AutoCloseable {
             bridge.verify();
             dns.verify();
         }));
+        this.checks = parts.started(
+                "network checks",
+                new NetworkChecks(context, new NetworkChecks.Parts(localPods, bridge, dnsScope, dns, proxy)));
         this.startup = new StartupSequence("pod-network-startup")
                 .then(this::detectBoot)
                 .then(this::removeDisabledPolicies)
@@ -117,6 +121,7 @@ final class PodNetworking implements AutoCloseable {
                 .then(proxy::start)
                 .then(() -> policies.ifPresent(NetworkPolicies::start))
                 .then(running::countDown)
+                .then(checks::start)
                 .then(this::serveProxyMetrics);
     }
 
@@ -146,7 +151,7 @@ final class PodNetworking implements AutoCloseable {
             var forwarding = new PodForwarding(
                     clusterCidr(family),
                     masquerading,
-                    overlay.map(OverlayConfig::guardRules).orElse(""));
+                    overlay.map(OverlayConfig::guardRules).orElse("") + NetworkChecks.probeRules(config, family));
             forwardings.add(parts.started("pod forwarding", forwarding));
             overlay.ifPresent(each -> {
                 configs.add(each);
@@ -195,6 +200,10 @@ final class PodNetworking implements AutoCloseable {
     /** Empty if network policies are not enforced. */
     Optional<NetworkPolicies> policies() {
         return policies;
+    }
+
+    NetworkChecks checks() {
+        return checks;
     }
 
     LocalPods localPods() {

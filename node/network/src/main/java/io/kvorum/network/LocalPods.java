@@ -94,7 +94,7 @@ public final class LocalPods {
     }
 
     /** Empty until the bridge is configured, and with another CNI plugin. */
-    Optional<IpNetwork> podCidr() {
+    public Optional<IpNetwork> podCidr() {
         return podCidr;
     }
 
@@ -238,14 +238,14 @@ public final class LocalPods {
     }
 
     /** Returns the addresses that pods have now. */
-    synchronized Set<String> addresses() {
+    public synchronized Set<String> addresses() {
         return byUid.values().stream()
                 .flatMap(state -> state.address().stream())
                 .collect(Collectors.toSet());
     }
 
     /** Returns the addresses that clients may still use although no sandbox has them. */
-    synchronized NavigableSet<String> vacantAddresses() {
+    public synchronized NavigableSet<String> vacantAddresses() {
         NavigableSet<String> vacant = new TreeSet<>(released);
         byUid.values().forEach(state -> state.lastAddress().ifPresent(vacant::add));
         vacant.removeAll(addresses());

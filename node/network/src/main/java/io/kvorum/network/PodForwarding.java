@@ -55,7 +55,7 @@ public final class PodForwarding implements AutoCloseable {
 
     /**
      * @param clusterCidr the range of all pods, such as {@code 10.42.0.0/16}
-     * @param guardRules a script with the overlay's rules that must exist before any pod runs
+     * @param guardRules a script with further rules that must exist before any pod runs
      */
     public PodForwarding(String clusterCidr, Masquerading masquerading, String guardRules) {
         this.family = IpFamily.of(clusterCidr);

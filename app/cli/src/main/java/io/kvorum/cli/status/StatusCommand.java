@@ -2,13 +2,17 @@ package io.kvorum.cli.status;
 
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.cli.options.OutputFormat;
+import io.kvorum.model.GoDuration;
 import io.kvorum.status.ClusterStatus;
 import io.kvorum.status.StatusClient;
 import io.kvorum.status.StatusJson;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -59,13 +63,54 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--web", description = "Print a short-lived link to the status page instead")
     private boolean isWeb;
 
+    @Option(
+            names = "--acknowledge",
+            paramLabel = "ID",
+            description = "Keep a problem from affecting the health until it ends; the status shows its ID in brackets")
+    private @Nullable String acknowledged;
+
+    @Option(
+            names = "--for",
+            paramLabel = "DURATION",
+            description = "With --acknowledge: at most for this time, such as 48h")
+    private @Nullable String duration;
+
+    @Option(names = "--unacknowledge", paramLabel = "ID", description = "Withdraw an acknowledgement")
+    private @Nullable String unacknowledged;
+
     @Override
     public Integer call() {
         if (!output.equals("text") && !output.equals("json")) {
             throw new ParameterException(spec.commandLine(), "-o must be text or json, not \"%s\"".formatted(output));
         }
+        if (duration != null && acknowledged == null) {
+            throw new ParameterException(spec.commandLine(), "--for needs --acknowledge");
+        }
+        if (duration != null
+                && GoDuration.read(duration).filter(Duration::isPositive).isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(), "--for must be a positive number with the unit s, m or h, such as 72h");
+        }
+        if (Stream.of(isWeb, acknowledged != null, unacknowledged != null)
+                        .filter(isSet -> isSet)
+                        .count()
+                > 1) {
+            throw new ParameterException(
+                    spec.commandLine(), "use only one of --web, --acknowledge and --unacknowledge");
+        }
         var client = new StatusClient(dataDir, server);
+        if (acknowledged != null) {
+            return printMessage(client.acknowledge(acknowledged, duration));
+        }
+        if (unacknowledged != null) {
+            return printMessage(client.unacknowledge(unacknowledged));
+        }
         return isWeb ? printLink(client.link()) : printStatus(client.status());
+    }
+
+    private int printMessage(String message) {
+        print(message);
+        return 0;
     }
 
     /** Prints only the URL on standard output, so that scripts can pass it to a browser. */

@@ -1,6 +1,7 @@
 package io.kvorum.cli.status;
 
-import io.kvorum.status.BackupStatus;
+import io.kvorum.backups.BackupStatus;
+import io.kvorum.model.health.HealthProblem;
 import io.kvorum.status.ClusterStatus;
 import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.status.ClusterStatus.Datastore;
@@ -8,6 +9,7 @@ import io.kvorum.status.ClusterStatus.Node;
 import io.kvorum.status.ClusterStatus.Quorum;
 import io.kvorum.status.ClusterStatus.RestoreTest;
 import io.kvorum.status.ClusterStatus.Server;
+import io.kvorum.volumes.VolumeStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,12 +34,23 @@ record StatusText(ClusterStatus status) {
         lines.add("");
         lines.addAll(table(servers()));
         if (!status.problems().isEmpty()) {
-            lines.addAll(List.of("", "Problems:"));
-            status.problems().forEach(problem -> lines.add("- " + problem));
+            lines.addAll(problems("Problems:", status.problemDetails()));
             lines.add("Run `k3s doctor` for the causes and fixes.");
         }
+        lines.addAll(problems("Advice:", status.advice()));
+        lines.addAll(problems("Acknowledged:", status.acknowledged()));
         // Names and messages come from other hosts, and must not control the terminal.
         return lines.stream().map(line -> line.replaceAll("\\p{Cc}", " ")).collect(Collectors.joining("\n"));
+    }
+
+    private static List<String> problems(String title, List<HealthProblem> problems) {
+        List<String> lines = new ArrayList<>(problems.isEmpty() ? List.of() : List.of("", title));
+        for (HealthProblem problem : problems) {
+            lines.add((problem.severity() == HealthProblem.Severity.CRITICAL ? "- Critical: " : "- ")
+                    + problem.message());
+            lines.add("  %s [%s]".formatted(problem.action(), problem.id()));
+        }
+        return lines;
     }
 
     private List<List<String>> summary() {
@@ -47,6 +60,9 @@ record StatusText(ClusterStatus status) {
         rows.add(List.of(status.datastore().isReplicated() ? "Quorum:" : "Servers:", quorum()));
         rows.add(List.of("Nodes:", nodes()));
         rows.add(List.of("Workloads:", workloads()));
+        if (!status.virtualIps().isEmpty()) {
+            rows.add(List.of("Virtual IP:", virtualIps()));
+        }
         rows.add(List.of("Datastore:", datastore()));
         if (status.datastore().isExternal()) {
             rows.add(List.of("Snapshots:", "not supported with an external datastore"));
@@ -55,15 +71,14 @@ record StatusText(ClusterStatus status) {
             rows.add(List.of("Snapshots:", "local " + age(snapshots.local()) + ", S3 " + age(snapshots.s3())));
             rows.add(List.of("Restore test:", restoreTest()));
         }
-        Optional.ofNullable(status.backups()).ifPresent(backups -> rows.add(List.of("Backups:", backups(backups))));
-        if (!status.volumes().isEmpty()) {
-            long redundant = status.volumes().stream()
+        List<VolumeStatus> volumes = VolumeStatus.read(status.field(VolumeStatus.FIELD));
+        Optional.ofNullable(BackupStatus.read(status.field(BackupStatus.FIELD)))
+                .ifPresent(backups -> rows.add(List.of("Backups:", backups(backups))));
+        if (!volumes.isEmpty()) {
+            long redundant = volumes.stream()
                     .filter(volume -> volume.currentCopies() == 2)
                     .count();
-            rows.add(List.of(
-                    "Volumes:",
-                    "%d of %d with two current copies"
-                            .formatted(redundant, status.volumes().size())));
+            rows.add(List.of("Volumes:", "%d of %d with two current copies".formatted(redundant, volumes.size())));
         }
         rows.add(List.of("Next expiry:", certificate()));
         String retrying = status.servers().stream()
@@ -126,6 +141,13 @@ record StatusText(ClusterStatus status) {
                 ? "none"
                 : workloads.available() + " of " + workloads.total() + " available"
                         + (status.quorum().isPresent() ? "" : " (last known state)");
+    }
+
+    private String virtualIps() {
+        return status.virtualIps().stream()
+                .map(each -> each.address() + " on "
+                        + (each.holders().isEmpty() ? "no reachable server" : String.join(" and ", each.holders())))
+                .collect(Collectors.joining(", "));
     }
 
     private String backups(BackupStatus backups) {

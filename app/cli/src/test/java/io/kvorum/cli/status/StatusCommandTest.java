@@ -3,6 +3,8 @@ package io.kvorum.cli.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.cli.Main;
+import io.kvorum.model.health.HealthProblem.Severity;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.status.ClusterStatus;
 import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.status.ClusterStatus.Datastore;
@@ -12,7 +14,7 @@ import io.kvorum.status.ClusterStatus.Quorum;
 import io.kvorum.status.ClusterStatus.RestoreTest;
 import io.kvorum.status.ClusterStatus.Server;
 import io.kvorum.status.ClusterStatus.Snapshots;
-import io.kvorum.status.ProblemKind;
+import io.kvorum.status.StatusJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -23,6 +25,8 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class StatusCommandTest {
     private static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
@@ -52,6 +56,7 @@ final class StatusCommandTest {
 
                         Problems:
                         - First line second line.
+                          Check the host's power and network, then run `k3s doctor` on it. [NodeNotReady/b]
                         Run `k3s doctor` for the causes and fixes.""");
     }
 
@@ -85,6 +90,24 @@ final class StatusCommandTest {
     void serverWithoutHttpsIsRejected() {
         assertThat(run("--server", "localhost")).isEqualTo(1);
         assertThat(errors.toString()).contains("--server must be a URL");
+    }
+
+    @ParameterizedTest
+    @EnumSource(ProblemKind.class)
+    void everyKindOfProblemIsShownWithItsRemedyAndIsDocumented(ProblemKind kind) throws IOException {
+        var json = StatusJson.write(status(new Datastore("etcd", null, null)));
+        json.putArray(kind.severity() == Severity.ADVICE ? "advice" : "problemDetails")
+                .add(StatusJson.write(kind.of("b", "Marker.")));
+
+        assertThat(new StatusText(StatusJson.read(json)).text())
+                .contains("Marker.\n  %s [%s/b]".formatted(kind.of("", "").action(), kind.id()));
+        assertThat(Files.readString(Path.of("../../docs/reference/status.md"))).contains("`" + kind.id() + "`");
+    }
+
+    @Test
+    void durationWithoutAProblemOrWithAnUnknownUnitIsAUsageError() {
+        assertThat(run("--for", "1h")).isEqualTo(2);
+        assertThat(run("--acknowledge=x", "--for=3d")).isEqualTo(2);
     }
 
     private int run(String flag, String value) {

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.nodes.Node;
 
@@ -20,15 +22,17 @@ public final class ConfigurationFiles {
         this.defaultFile = defaultFile;
     }
 
-    Map<String, List<String>> read(
-            OptionTable table, Optional<String> named, List<String> problems, List<String> warnings) {
+    /** @param unknownKeys those that are an option of neither servers nor agents */
+    record Content(Map<String, List<String>> values, List<String> unknownKeys) {}
+
+    Content read(OptionTable table, Optional<String> named, List<String> problems, List<String> warnings) {
         Path first = named.map(Path::of).orElse(defaultFile);
         if (named.isPresent() && !Files.exists(first)) {
             problems.add("the configuration file %s does not exist".formatted(first));
         }
         var merged = new Merged(table, problems, warnings);
         inOrder(first, problems).forEach(merged::add);
-        return merged.values;
+        return new Content(merged.values, List.copyOf(merged.unknownKeys));
     }
 
     private static List<Path> inOrder(Path first, List<String> problems) {
@@ -57,6 +61,7 @@ public final class ConfigurationFiles {
         private final List<String> problems;
         private final List<String> warnings;
         private final Map<String, List<String>> values = new TreeMap<>();
+        private final Set<String> unknownKeys = new TreeSet<>();
 
         Merged(OptionTable table, List<String> problems, List<String> warnings) {
             this.table = table;
@@ -85,6 +90,16 @@ public final class ConfigurationFiles {
                 // As in K3s, servers, agents and other versions may share the file.
                 warnings.add("%s: %s"
                         .formatted(file, CommandLineFlags.unknown(table, name).replace("--", "")));
+                if (OptionTable.server()
+                        .find(name)
+                        .or(() -> OptionTable.agent().find(name))
+                        .isEmpty()) {
+                    // A line that was pasted by mistake may hold a secret.
+                    unknownKeys.add(
+                            name.matches("[-A-Za-z_]{1,40}[0-9]?[-A-Za-z_]{0,30}")
+                                    ? name
+                                    : "one with other characters");
+                }
                 return;
             }
             try {

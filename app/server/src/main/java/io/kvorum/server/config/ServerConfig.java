@@ -246,7 +246,8 @@ public record ServerConfig(
             Path registriesFile,
             boolean usesMirrorsAlone,
             boolean prefersBundledPrograms,
-            SortedMap<String, String> startAnnotations) {
+            SortedMap<String, String> startAnnotations,
+            LoadedFiles files) {
         public NodeSettings {
             externalAddresses = List.copyOf(externalAddresses);
             dnsNames = List.copyOf(dnsNames);
@@ -280,7 +281,8 @@ public record ServerConfig(
                     registriesFile,
                     usesMirrorsAlone,
                     prefersBundledPrograms,
-                    startAnnotations);
+                    startAnnotations,
+                    files);
         }
     }
 

@@ -362,7 +362,8 @@ public final class ServerConfigReader {
                 settings.get(NodeOptions.PRIVATE_REGISTRY),
                 settings.isOn(NodeOptions.DISABLE_DEFAULT_REGISTRY_ENDPOINT),
                 settings.isOn(NodeOptions.PREFER_BUNDLED_BIN),
-                settings.startAnnotations());
+                settings.startAnnotations(),
+                settings.loadedFiles());
     }
 
     private List<NodeAddress> dnsNames() {

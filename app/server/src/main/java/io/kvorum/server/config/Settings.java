@@ -14,10 +14,12 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The merged values of all options. Flags override configuration files, which override environment variables. The install script moves
@@ -36,6 +38,7 @@ public final class Settings {
     private final OptionTable table;
     private final Map<String, String> environment;
     private boolean isReviewed;
+    private @Nullable LoadedFiles loadedFiles;
     private SortedMap<String, String> startAnnotations = Collections.emptySortedMap();
 
     private Settings(OptionTable table, Map<String, String> environment) {
@@ -58,7 +61,9 @@ public final class Settings {
         Optional<String> file = Optional.ofNullable(flags.getOrDefault(config, variables.get(config)))
                 .map(List::getLast);
         settings.values.putAll(variables);
-        Map<String, List<String>> ofFiles = files.read(table, file, settings.problems, settings.warnings);
+        ConfigurationFiles.Content content = files.read(table, file, settings.problems, settings.warnings);
+        Map<String, List<String>> ofFiles = content.values();
+        settings.loadedFiles = new LoadedFiles(files, table, file, content);
         settings.values.putAll(ofFiles);
         settings.startAnnotations = NodeConfigAnnotations.of(table, ofFiles, arguments, environment);
         for (String hidden : environment.getOrDefault(HIDDEN_FLAGS, "").split(",")) {
@@ -229,6 +234,10 @@ public final class Settings {
                 UnsupportedSettings.format(
                         unacknowledged().stream().map(IgnoredSetting::name).toList()));
         return annotations;
+    }
+
+    LoadedFiles loadedFiles() {
+        return Objects.requireNonNull(loadedFiles);
     }
 
     /** Returns all environment variables, including those that set no option. */

@@ -17,6 +17,7 @@ import io.kvorum.server.config.Settings;
 import io.kvorum.server.config.catalogue.IgnoredSetting;
 import io.kvorum.server.config.catalogue.Impact;
 import io.kvorum.server.node.KubeletStartup;
+import io.kvorum.server.node.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -95,6 +96,7 @@ public final class ConfigurationCheck {
 
     private void checkNode(Path dataDir, ServerConfig.NodeSettings node) {
         attempt("kubelet", () -> KubeletStartup.validate(dataDir, node));
+        Prerequisites.snapshotterFailure(dataDir, node).ifPresent(reason -> add(Result.WARNING, "snapshotter", reason));
         attempt(
                 "registries",
                 () -> RegistriesFile.read(node.registriesFile())

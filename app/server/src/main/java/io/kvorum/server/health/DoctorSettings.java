@@ -48,10 +48,6 @@ public final class DoctorSettings {
         listener.tlsSans()
                 .forEach(name ->
                         shared.put(name, listener.virtualAddresses().contains(name) ? "--virtual-ip" : "--tls-san"));
-        URI joinUrl = config.cluster().server();
-        if (joinUrl != null) {
-            shared.putIfAbsent(host(joinUrl), "--server");
-        }
         return new ServerProfile(
                 config.node().name(),
                 config.runsAgent(),
@@ -83,16 +79,19 @@ public final class DoctorSettings {
     }
 
     public static HostPlan host(ServerConfig config, Instant now) {
-        String endpoint = config.datastore().endpoint();
-        boolean isLocal = (endpoint.isEmpty() || endpoint.startsWith("sqlite"))
-                && !config.roles().usesRemoteEtcd();
         SnapshotSettings snapshots = config.snapshots();
         return new HostPlan(
                 config.node().address(),
                 config.dataDir(),
-                isLocal
+                storesData(config)
                         ? new HostPlan.Datastore(snapshots.directory(), snapshots.isScheduled(), due(snapshots, now))
                         : null);
+    }
+
+    static boolean storesData(ServerConfig config) {
+        String endpoint = config.datastore().endpoint();
+        return (endpoint.isEmpty() || endpoint.startsWith("sqlite"))
+                && !config.roles().usesRemoteEtcd();
     }
 
     private static Instant due(SnapshotSettings snapshots, Instant now) {

@@ -4,6 +4,9 @@ import io.kvorum.datastore.SelectedDatastore;
 import io.kvorum.notifications.NotificationService;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.status.StatusService;
+import io.kvorum.status.monitor.HealthHistory;
+import io.kvorum.status.monitor.HealthMonitor;
+import io.kvorum.status.monitor.ProblemMetric;
 import io.kvorum.supervisor.ServerComponent;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +23,9 @@ public final class HealthComponents {
     public static List<ServerComponent> create(ServerContext context, @Nullable SelectedDatastore datastore) {
         StatusService status = StatusStartup.create(context, datastore);
         List<ServerComponent> components = new ArrayList<>(List.of(status));
-        components.addAll(StatusPageStartup.create(context, status::status));
+        var history = new HealthHistory(context.config().serverDirectory().resolve("health-history"));
+        components.add(new HealthMonitor(status, history, new ProblemMetric(context.metrics())));
+        components.addAll(StatusPageStartup.create(context, status::status, history));
         components.add(DoctorStartup.create(context.config(), context.membership(), context.clock()));
         components.addAll(MetricsListeners.create(context));
         components.add(notifications(context, status));

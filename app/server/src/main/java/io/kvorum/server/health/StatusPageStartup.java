@@ -5,6 +5,7 @@ import io.kvorum.model.UrlHost;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.status.ClusterStatus;
+import io.kvorum.status.monitor.HealthHistory;
 import io.kvorum.status.web.Sampler;
 import io.kvorum.status.web.StatusPage;
 import io.kvorum.supervisor.ServerComponent;
@@ -18,13 +19,14 @@ final class StatusPageStartup {
 
     private StatusPageStartup() {}
 
-    static List<ServerComponent> create(ServerContext context, Supplier<ClusterStatus> status) {
+    static List<ServerComponent> create(ServerContext context, Supplier<ClusterStatus> status, HealthHistory history) {
         ReloadableKeyManager keys =
                 context.certificates().live(context.certificates().supervisor());
         var sources = new StatusPage.Sources(
                 context.api(),
                 LocalCall.to(context.api(), () -> keys.identity().chain()),
                 status,
+                history,
                 new Sampler(() -> context.store().store().status(), context.metrics(), context.clock()));
         return List.of(new StatusPage(url(context.config()), sources, context.clock()));
     }

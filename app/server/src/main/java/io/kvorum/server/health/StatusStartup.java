@@ -28,16 +28,21 @@ final class StatusStartup {
         return new StatusService(
                 new StatusService.LocalServer(
                         config.node().name(),
+                        config.notifications().site(context.certificates()),
                         config.listener().port(),
                         config.dataDir(),
                         context.certificates(),
                         new ClusterApi(context.api(), context.certificates().supervisor()),
                         context.api()::summaries,
-                        context.api()::waitingPods,
-                        UnsupportedSettings.parse(
-                                config.node().startAnnotations().getOrDefault(UnsupportedSettings.ANNOTATION, "")),
-                        context.backups()::report,
-                        context.volumes()::report),
+                        new StatusService.LocalState(
+                                context.api()::waitingPods,
+                                UnsupportedSettings.parse(config.node()
+                                        .startAnnotations()
+                                        .getOrDefault(UnsupportedSettings.ANNOTATION, "")),
+                                context.monitor()::problems,
+                                DoctorSettings.profile(config).flags(),
+                                context.virtualIps()),
+                        context.features()),
                 probe(context, datastore),
                 () -> context.snapshots() instanceof Snapshots snapshots
                         ? Optional.of(snapshots.health())

@@ -18,6 +18,7 @@ import io.kvorum.kubelet.containerd.RuntimeNetwork;
 import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Version;
+import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.overlay.FlannelSettings;
 import io.kvorum.network.overlay.OverlayConfig;
@@ -123,6 +124,7 @@ public final class KubeletStartup {
      * Settings of a node. A server takes them from its configuration; an agent receives the cluster-wide ones from a server.
      *
      * @param hasCloudController true if the built-in cloud controller is enabled, which sets the provider ID
+     * @param virtualIps those of the API, for the probe of the pod network
      */
     public record NodeSetup(
             Path dataDir,
@@ -131,7 +133,8 @@ public final class KubeletStartup {
             boolean hasCloudController,
             FailoverProfile failOver,
             KubeletConfig.Listener listener,
-            Keys keys) {}
+            Keys keys,
+            List<InetSocketAddress> virtualIps) {}
 
     /** The kubelet's client and serving identities. */
     public record Keys(ReloadableKeyManager client, ReloadableKeyManager serving) {}
@@ -171,7 +174,11 @@ public final class KubeletStartup {
                         config.cluster().hasCloudController(),
                         config.failOver(),
                         listener(config.node(), keys.serving(), Trust.in(certificates.clientAuthorities())),
-                        keys),
+                        keys,
+                        config.listener().virtualAddresses().stream()
+                                .map(address -> new InetSocketAddress(
+                                        address, config.listener().port()))
+                                .toList()),
                 clients,
                 runtime,
                 tasks,
@@ -199,6 +206,13 @@ public final class KubeletStartup {
             kubelet.close();
             throw e;
         }
+    }
+
+    /** Adds the checks of a node that runs pods. */
+    public static void addChecks(NodeMonitor monitor, Kubelet kubelet, NodeSettings node) {
+        kubelet.addChecksTo(monitor);
+        var host = new Prerequisites(Path.of("/"), programs(node.prefersBundledPrograms()));
+        monitor.measure(NodeMonitor.Schedule.every(Duration.ofHours(6)), host::problems);
     }
 
     private static Path distribution() {
@@ -232,7 +246,8 @@ public final class KubeletStartup {
                 new KubeletConfig.Monitoring(
                         ProxyMetricsAddress.of(node.proxyArguments()),
                         () -> state(setup.keys().client()),
-                        () -> state(serving)));
+                        () -> state(serving),
+                        setup.virtualIps()));
     }
 
     private static KubeletConfig.CertificateState state(ReloadableKeyManager keys) {

@@ -3,17 +3,24 @@ package io.kvorum.server.node;
 import io.kvorum.kubelet.containerd.ContainerdPrograms;
 import io.kvorum.kubelet.containerd.ContainerdUnavailable;
 import io.kvorum.kubelet.containerd.NodePrograms;
+import io.kvorum.kubelet.containerd.SnapshotterTrial;
 import io.kvorum.kubelet.linux.Cgroups;
+import io.kvorum.model.health.NodeProblem;
+import io.kvorum.model.health.ProblemKind;
+import io.kvorum.network.NftCapabilities;
+import io.kvorum.process.CommandFailed;
+import io.kvorum.server.config.ServerConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks that a host has what a node needs, and names the fix for each problem. Changes nothing. */
+/** Checks that a host has what a node needs, and names the fix for each problem. Leaves no change. */
 public final class Prerequisites {
     private static final Logger LOG = LoggerFactory.getLogger(Prerequisites.class);
 
@@ -49,7 +56,11 @@ public final class Prerequisites {
 
     public static List<Finding> ofThisHost(boolean prefersBundledPrograms) {
         Prerequisites host = new Prerequisites(Path.of("/"), KubeletStartup.programs(prefersBundledPrograms));
-        return Stream.of(List.of(user()), host.programs(), host.system())
+        return Stream.of(
+                        List.of(user()),
+                        host.programs(),
+                        host.system(),
+                        isRoot() ? host.nftables() : List.<Finding>of())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -64,7 +75,73 @@ public final class Prerequisites {
     }
 
     private static Finding user() {
-        return require("user", "root".equals(System.getProperty("user.name")), "root", "run it as root");
+        return require("user", isRoot(), "root", "run it as root");
+    }
+
+    private static boolean isRoot() {
+        return "root".equals(System.getProperty("user.name"));
+    }
+
+    /** Returns the missing requirements that break pods, although the node runs. */
+    List<NodeProblem> problems() {
+        return Stream.concat(cgroups().stream(), nftables().stream())
+                .filter(finding -> finding.status() == Status.MISSING)
+                .limit(1)
+                .map(finding -> new NodeProblem(
+                        ProblemKind.HOST_REQUIREMENT_MISSING,
+                        "the kernel lacks %s: %s".formatted(finding.what(), finding.detail())))
+                .toList();
+    }
+
+    /** Returns nothing if nft cannot be run, which {@link #programs} reports. */
+    private List<Finding> nftables() {
+        Optional<Path> nft =
+                programs.tools().stream().filter(tool -> tool.endsWith("nft")).findFirst();
+        try {
+            return nft
+                    .map(program -> NftCapabilities.missing(program.toString()))
+                    .map(Prerequisites::nftFinding)
+                    .stream()
+                    .toList();
+        } catch (CommandFailed _) {
+            return List.of();
+        }
+    }
+
+    private static Finding nftFinding(List<String> missing) {
+        String what = "nftables expressions";
+        if (missing.isEmpty()) {
+            return new Finding(what, Status.OK, "available");
+        }
+        return new Finding(
+                what,
+                NftCapabilities.OPTIONAL.containsAll(missing) ? Status.WARNING : Status.MISSING,
+                "install a kernel with "
+                        + missing.stream().map("CONFIG_"::concat).collect(Collectors.joining(", ")));
+    }
+
+    /** Returns the reason why the node's snapshotter cannot work on this host. Finds none for a user other than root. */
+    public static Optional<String> snapshotterFailure(Path dataDir, ServerConfig.NodeSettings node) {
+        Path existing = dataDir.toAbsolutePath().resolve("agent/containerd");
+        while (Files.notExists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        try {
+            return isRoot()
+                            && RuntimeStartup.endpoints(node.runtime())
+                                    .runtime()
+                                    .isEmpty()
+                    ? SnapshotterTrial.failure(
+                            node.containers().snapshotter(),
+                            KubeletStartup.programs(node.prefersBundledPrograms())
+                                    .containerd()
+                                    .containerd(),
+                            existing.resolve(
+                                    ".overlay-trial-" + ProcessHandle.current().pid()))
+                    : Optional.empty();
+        } catch (ContainerdUnavailable _) {
+            return Optional.empty(); // reported with the programs
+        }
     }
 
     List<Finding> programs() {

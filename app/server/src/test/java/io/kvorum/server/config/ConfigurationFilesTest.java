@@ -3,6 +3,9 @@ package io.kvorum.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.NodeProblem;
+import io.kvorum.model.health.ProblemKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -78,6 +81,33 @@ class ConfigurationFilesTest {
         assertThatThrownBy(() -> settings().rejectIfProblematic())
                 .hasMessageContaining("node-label must be a string or a list of strings")
                 .hasMessageContaining("token must be a string or a list of strings");
+    }
+
+    @Test
+    void onlyKeysThatNoNodeKnowsAreAProblem() throws IOException {
+        write("config.yaml", "backup-targt: peers\nlb-server-port: 6444\nK10a1b2c3d4e5f6: x\n");
+
+        assertThat(settings().loadedFiles().check())
+                .singleElement()
+                .extracting(NodeProblem::detail)
+                .asString()
+                .endsWith(": backup-targt, one with other characters");
+    }
+
+    @Test
+    void changedValueNeedsARestartAndAnInvalidFileIsAWarning() throws IOException {
+        write("config.yaml", "token: old-secret\n");
+        LoadedFiles loaded = settings().loadedFiles();
+        write("config.yaml", "# a comment\ntoken: old-secret\n");
+        assertThat(loaded.check()).isEmpty();
+
+        write("config.yaml", "token: new-secret\n");
+        assertThat(loaded.check())
+                .containsExactly(new NodeProblem(
+                        ProblemKind.RESTART_PENDING, "these settings have changed, and apply after a restart: token"));
+
+        write("config.yaml", "token: [\n");
+        assertThat(loaded.check()).extracting(NodeProblem::severity).containsExactly(HealthProblem.Severity.WARNING);
     }
 
     private void write(String name, String text) throws IOException {

@@ -79,6 +79,7 @@ public record DoctorReport(Instant time, String node, String role, String config
             lines.add(INDENT + "Run on " + finding.node() + ":");
             lines.add(INDENT + "  " + finding.command());
         }
+        check.notes().forEach(note -> lines.add(row("note", check, note)));
         check.skipped().forEach(reason -> lines.add(row("skipped", check, reason)));
     }
 

@@ -1,9 +1,11 @@
 package io.kvorum.status.web;
 
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.ProblemKind;
+import io.kvorum.model.health.ProblemScope;
 import io.kvorum.status.ClusterStatus;
-import io.kvorum.status.HealthProblem;
-import io.kvorum.status.ProblemKind;
 import io.kvorum.status.StatusJson;
+import io.kvorum.status.monitor.HealthHistory;
 import io.kvorum.status.web.AccessControl.User;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -16,7 +18,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Assembles the status and the lists that a user may see. Thread-safe. */
@@ -34,10 +35,10 @@ final class PageData {
     private final SharedResult status;
     private final Map<ListedResource, SharedResult> lists = new EnumMap<>(ListedResource.class);
 
-    PageData(AccessControl access, Supplier<ClusterStatus> status, ProblemScanner scanner) {
+    PageData(AccessControl access, Supplier<ClusterStatus> status, HealthHistory history, ProblemScanner scanner) {
         this.access = access;
         // The collector is slow when it waits for a failed server, which is when updates matter most.
-        this.status = new SharedResult(() -> json(status.get()), 1, System::nanoTime);
+        this.status = new SharedResult(() -> json(status.get(), history), 1, System::nanoTime);
         for (ListedResource resource : ListedResource.values()) {
             lists.put(resource, new SharedResult(() -> scanner.scan(resource), SCAN_PAUSE_FACTOR, System::nanoTime));
         }
@@ -82,46 +83,48 @@ final class PageData {
         if (!(status.deepCopy() instanceof ObjectNode copy) || !copy.has("problems")) {
             return status;
         }
-        ArrayNode messages = copy.putArray("problems");
-        StatusJson.problems(status).stream()
-                .map(PageData::messageWithoutNames)
-                .distinct()
-                .forEach(messages::add);
-        return copy.without(List.of("problemDetails", "volumes"));
+        List.of("problemDetails", "advice", "acknowledged").forEach(field -> removeNames(copy, field));
+        copy.path("changes").forEach(change -> removeNames((ObjectNode) change, "problems"));
+        StatusJson.problems(copy).stream().map(HealthProblem::message).forEach(copy.putArray("problems")::add);
+        if (copy.path("backups") instanceof ObjectNode backups) {
+            backups.remove("volumes");
+        }
+        return copy.without("volumes");
     }
 
-    private static String messageWithoutNames(HealthProblem problem) {
-        if (problem.is(ProblemKind.WORKLOAD_UNAVAILABLE)) {
-            return "At least one workload has no available pod.";
+    private static void removeNames(ObjectNode parent, String field) {
+        parent.set(
+                field,
+                StatusJson.tree(StatusJson.problemList(parent.path(field)).stream()
+                        .map(PageData::withoutNames)
+                        .distinct()
+                        .toList()));
+    }
+
+    private static HealthProblem withoutNames(HealthProblem problem) {
+        ProblemKind kind = ProblemKind.find(problem.kind()).orElse(ProblemKind.UNCLASSIFIED);
+        if (kind.scope() != ProblemScope.TENANT) {
+            return problem;
         }
-        if (ProblemKind.isOfVolume(problem)) {
-            return "At least one replicated volume needs attention.";
-        }
-        return problem.is(ProblemKind.PODS_AWAIT_QUORUM) ? "Pods wait for the quorum." : problem.message();
+        String message = switch (kind) {
+            case WORKLOAD_UNAVAILABLE -> "At least one workload has no available pod.";
+            case SERVICE_WITHOUT_ENDPOINTS -> "At least one LoadBalancer Service has no endpoints.";
+            case PODS_AWAIT_QUORUM -> "Pods wait for the quorum.";
+            default -> "The %s need attention (%s).".formatted(kind.check(), kind.id());
+        };
+        return kind.of("", message).with(problem.severity());
     }
 
     /** Keeps the first nodes, starting with those that are not ready, and adds the counts of all. */
-    private static ObjectNode json(ClusterStatus full) {
+    private static ObjectNode json(ClusterStatus full, HealthHistory history) {
         List<ClusterStatus.Node> nodes = full.nodes().stream()
                 .sorted(Comparator.comparing(full::isReadyAndReachable))
                 .limit(MAX_NODES)
                 .toList();
-        var bounded = new ClusterStatus(
-                full.time(),
-                full.reportedBy(),
-                full.health(),
-                full.problemDetails(),
-                full.quorum(),
-                full.servers(),
-                nodes,
-                full.datastore(),
-                full.snapshots(),
-                full.nextExpiry(),
-                full.workloads(),
-                null,
-                full.volumes());
-        return StatusJson.write(bounded)
-                .put("nodeCount", full.nodes().size())
+        ObjectNode json = StatusJson.write(full);
+        json.set("nodes", StatusJson.tree(nodes));
+        json.set("changes", StatusJson.tree(history.changes(full.time())));
+        return json.put("nodeCount", full.nodes().size())
                 .put(
                         "readyNodeCount",
                         full.nodes().stream().filter(full::isReadyAndReachable).count());

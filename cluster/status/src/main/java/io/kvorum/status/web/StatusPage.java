@@ -6,6 +6,7 @@ import io.kvorum.http.LocalCall;
 import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.status.ClusterStatus;
+import io.kvorum.status.monitor.HealthHistory;
 import io.kvorum.status.web.Grants.Issued;
 import io.kvorum.supervisor.RequestRejected;
 import io.kvorum.supervisor.Route;
@@ -38,7 +39,12 @@ public final class StatusPage implements ServerComponent {
      *
      * @param supervisor calls {@code api} as an administrator
      */
-    public record Sources(Endpoint api, LocalCall supervisor, Supplier<ClusterStatus> status, Sampler sampler) {}
+    public record Sources(
+            Endpoint api,
+            LocalCall supervisor,
+            Supplier<ClusterStatus> status,
+            HealthHistory changes,
+            Sampler sampler) {}
 
     /** The state that exists only after the first request. */
     private record Handlers(Sessions sessions, PageData data) {}
@@ -142,7 +148,11 @@ public final class StatusPage implements ServerComponent {
             var access = new AccessControl(sources.api(), sources.supervisor());
             active = new Handlers(
                     new Sessions(access, clock, new SecureRandom()),
-                    new PageData(access, sources.status(), new ProblemScanner(sources.supervisor(), clock)));
+                    new PageData(
+                            access,
+                            sources.status(),
+                            sources.changes(),
+                            new ProblemScanner(sources.supervisor(), clock)));
             handlers = active;
         }
         return active;

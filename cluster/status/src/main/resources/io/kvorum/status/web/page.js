@@ -7,8 +7,9 @@ const SAMPLE_MILLIS = 30000;
 const MAX_ROWS = 25;
 const SYMBOLS = {good: '✓', warn: '▲', bad: '✕', unknown: '?'};
 const HEALTH = {
-  healthy: ['good', 'Healthy', 'The datastore accepts writes.'],
-  degraded: ['warn', 'Degraded', 'The datastore accepts writes, but the cluster needs attention.'],
+  healthy: ['good', 'Healthy', 'No check has found a problem with the workloads, the network or the hosts.'],
+  degraded: ['warn', 'Degraded', 'No check has found an application that is down, but the site needs attention.'],
+  critical: ['bad', 'Degraded', 'Applications are affected.'],
   unavailable: ['bad', 'Unavailable', 'Writes fail. Nodes, workloads and events show the last state that this server knows.'],
 };
 const CHARTS = [
@@ -21,6 +22,7 @@ const CHARTS = [
 let timer;
 let latestRequest = 0;
 let lastUpdate;
+let siteName = 'Kvorum';
 // Ages use the server's clock, because the browser's may differ.
 let serverNow;
 
@@ -95,6 +97,28 @@ function nodesTile({nodeCount, readyNodeCount, quorum}) {
   return tile('Nodes', state(tone, `${readyNodeCount} of ${nodeCount} ready`), !quorum.present && 'Last known state');
 }
 
+function workloadsTile({workloads, quorum}) {
+  if (!workloads) return tile('Workloads', state('unknown', 'Unknown'));
+  const tone = workloads.available < workloads.total ? 'bad' : quorum.present ? 'good' : 'unknown';
+  return tile('Workloads', state(tone, `${workloads.available} of ${workloads.total} available`), !quorum.present && 'Last known state');
+}
+
+function virtualIpTile(addresses) {
+  const holder = ({holders}) => holders.length === 1 ? state('good', `on ${holders[0]}`)
+    : state('bad', holders.length ? `on ${holders.join(' and ')}` : 'on no reachable server');
+  return html('div.card', html('h3', 'Virtual IP'), addresses.map(each => html('div', html('p.value', each.address), holder(each))));
+}
+
+function backupTile({backups, problemDetails}) {
+  if (!backups) return tile('Last backup', state('unknown', 'Unknown'));
+  const newest = backups.targets.map(target => target.saved).filter(Boolean).sort().at(-1);
+  const tone = !newest || problemDetails.some(problem => problem.kind.startsWith('Backup')) ? 'warn' : 'good';
+  const volumes = backups.volumes ?? [];
+  return tile('Last backup', state(tone, newest ? age(newest) : 'None'), backups.targets.length === 0 && 'No target is configured',
+    ...backups.targets.map(target => `${target.name}: ${target.saved ? age(target.saved) : 'none'}`),
+    volumes.length > 0 && `${volumes.filter(volume => volume.time).length} of ${count(volumes.length, 'volume')} backed up`);
+}
+
 function datastoreTile({kind, sizeBytes, quotaBytes}) {
   if (sizeBytes == null) return tile('Datastore', kind, 'Size not reported');
   if (!quotaBytes) return tile('Datastore', bytes(sizeBytes), kind);
@@ -149,19 +173,49 @@ function showVolumes(volumes = []) {
     [volume.claim || volume.name, state(VOLUME_TONES[volume.state] ?? 'unknown', volume.state), volume.copies.map(copyText).join(', ')])));
 }
 
+// An action marks its commands with backticks.
+const remedy = action => html('p.muted', action.split('`').map((part, index) => index % 2 ? html('code', part) : part));
+
+const isCritical = problem => problem.severity === 'critical';
+
+const explained = (problem, prefix = '') => html('li', prefix && html('b', prefix), problem.message, remedy(problem.action));
+
+function showAdvice({advice = [], acknowledged = []}) {
+  byId('advice').hidden = advice.length + acknowledged.length === 0;
+  show('advice', heading('Advice', 'no action is needed today'),
+    html('ul.problems', advice.map(each => explained(each)), acknowledged.map(each => explained(each, 'Acknowledged: '))));
+}
+
+function changeRow({time, health, first, problems}) {
+  const [tone, title] = HEALTH[health] ?? ['unknown', health];
+  return html('li', html('div', state(tone, title), html('small', `${first ? 'server started · ' : ''}${age(time)}`)),
+    problems.map(problem => html('p.muted', problem.message)));
+}
+
+function showChanges(changes = []) {
+  show('changes', heading('Changes of health', changes.length > MAX_ROWS ? `the last ${MAX_ROWS} on this server` : 'last day, on this server'),
+    changes.length ? html('ul.problems', changes.slice(0, MAX_ROWS).map(changeRow)) : html('p.muted', 'None yet.'));
+}
+
 function showStatus(status) {
+  siteName = status.site || siteName;
+  show('site', siteName);
+  showAdvice(status);
+  showChanges(status.changes);
   showVolumes(status.volumes);
   ['facts', 'servers', 'nodes'].forEach(id => byId(id).hidden = !status.health);
   if (!status.health) {
     show('health', banner('unknown', 'Unknown', status.pending ? 'Collecting the status…' : 'The server failed to collect the status. See its log.'));
-    document.title = 'Kvorum status';
+    document.title = `${siteName} status`;
     return;
   }
-  const [tone, title, meaning] = HEALTH[status.health];
-  document.title = `${SYMBOLS[tone]} ${title} · Kvorum status`;
+  const problems = [...status.problemDetails].sort((one, other) => isCritical(other) - isCritical(one));
+  const [tone, title, meaning] = HEALTH[status.health === 'degraded' && problems.some(isCritical) ? 'critical' : status.health];
+  document.title = `${SYMBOLS[tone]} ${title} · ${siteName}`;
   show('health', banner(tone, title, html('p', meaning),
-    status.problems.length > 0 && html('ul', status.problems.map(problem => html('li', problem)))));
-  show('facts', quorumTile(status.quorum, status.datastore.kind === 'etcd'), nodesTile(status), datastoreTile(status.datastore),
+    problems.length > 0 && html('ul', problems.map(problem => explained(problem, isCritical(problem) ? 'Critical: ' : '')))));
+  show('facts', workloadsTile(status), status.virtualIps.length > 0 && virtualIpTile(status.virtualIps), backupTile(status),
+    quorumTile(status.quorum, status.datastore.kind === 'etcd'), nodesTile(status), datastoreTile(status.datastore),
     ['etcd', 'SQLite'].includes(status.datastore.kind) && snapshotTile(status.snapshots), certificateTile(status.nextExpiry));
   show('servers', heading('Servers'), table(['Name', 'State', 'Version'], status.servers.map(serverRow)));
   show('nodes', heading('Nodes', status.nodeCount > status.nodes.length && `${status.nodes.length} of ${status.nodeCount} shown`),
@@ -276,14 +330,16 @@ function showView(id) {
 function showSignIn(reason) {
   lastUpdate = undefined;
   showView('sign-in');
-  ['source', 'health', 'facts', 'servers', 'nodes', 'volumes', 'charts', 'workloads', 'events'].forEach(id => show(id));
+  siteName = 'Kvorum';
+  show('site', siteName);
+  ['source', 'health', 'advice', 'changes', 'facts', 'servers', 'nodes', 'volumes', 'charts', 'workloads', 'events'].forEach(id => show(id));
   show('sign-in-error', reason && `Access denied: ${reason}.`);
   document.title = 'Sign in · Kvorum status';
 }
 
 function showOutage(error) {
   const title = error.status ? `This server responds with status ${error.status}` : 'This server is not responding';
-  document.title = `${SYMBOLS.bad} No response · Kvorum status`;
+  document.title = `${SYMBOLS.bad} No response · ${siteName}`;
   byId('cluster').classList.add('stale');
   show('notice', banner('bad', title, html('p',
     lastUpdate && `The data below is from ${lastUpdate.toLocaleString()}. `,

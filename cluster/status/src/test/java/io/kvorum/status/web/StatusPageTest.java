@@ -7,8 +7,11 @@ import io.kvorum.http.Headers;
 import io.kvorum.http.LocalCall;
 import io.kvorum.http.RequestAudit;
 import io.kvorum.model.Revision;
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.ProblemKind;
+import io.kvorum.model.health.ProblemScope;
 import io.kvorum.status.ClusterStatus;
-import io.kvorum.status.ProblemKind;
+import io.kvorum.status.monitor.HealthHistory;
 import io.kvorum.store.StoreStatus;
 import io.kvorum.supervisor.SupervisorCaller;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -16,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,6 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -35,6 +41,9 @@ class StatusPageTest {
 
     private volatile Instant now = Instant.parse("2026-01-01T12:00:00Z");
     private final List<String> auditedUsers = new CopyOnWriteArrayList<>();
+    private volatile List<HealthProblem> problems = List.of(
+            ProblemKind.WORKLOAD_UNAVAILABLE.of("StatefulSet/shop/ledger", "ledger is down"),
+            ProblemKind.PODS_AWAIT_QUORUM.of("n0", "ledger-0 waits"));
     private final FakeApi api = new FakeApi();
     private final StatusPage page = new StatusPage(
             URI.create("https://10.0.0.1:6443"),
@@ -42,6 +51,7 @@ class StatusPageTest {
                     api,
                     LocalCall.to(api, List.of()),
                     this::status,
+                    new HealthHistory(Path.of("missing")),
                     new Sampler(
                             () -> new StoreStatus(Revision.ZERO, Revision.ZERO, null, now),
                             new PrometheusRegistry(),
@@ -209,6 +219,18 @@ class StatusPageTest {
         assertThat(status.path("time").asString()).isEqualTo("2026-01-01T12:00:00Z");
     }
 
+    @ParameterizedTest
+    @EnumSource(ProblemKind.class)
+    void everyKindOfProblemIsShownWithItsRemedyAndWithoutTheNamesOfTenants(ProblemKind kind) throws IOException {
+        problems = List.of(kind.of("marker", "marker"));
+
+        JsonNode status = send("GET", DATA, TOKEN).json().path("status");
+
+        assertThat(status.at("/problemDetails/0/action").asString())
+                .isEqualTo(problems.getFirst().action());
+        assertThat(status.toString().contains("marker")).isEqualTo(kind.scope() != ProblemScope.TENANT);
+    }
+
     private String code() throws IOException {
         String url = send("POST", LINK, TOKEN).json().path("url").asString();
         assertThat(url).matches("https://10.0.0.1:6443/v1-k3s/status-page#code=[\\w-]{43}");
@@ -244,9 +266,7 @@ class StatusPageTest {
                 now,
                 "n0",
                 ClusterStatus.Health.DEGRADED,
-                List.of(
-                        ProblemKind.WORKLOAD_UNAVAILABLE.of("StatefulSet/shop/ledger", "ledger is down"),
-                        ProblemKind.PODS_AWAIT_QUORUM.of("n0", "ledger-0 waits")),
+                problems,
                 new ClusterStatus.Quorum(true, "n0", 1, 1, 0),
                 List.of(new ClusterStatus.Server("n98", "", "follower", false, null, null, null)),
                 IntStream.range(0, 100)

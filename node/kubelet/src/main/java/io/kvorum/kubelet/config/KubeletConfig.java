@@ -306,16 +306,18 @@ public record KubeletConfig(
     }
 
     /**
-     * The settings and sources of metrics that come from outside the kubelet.
+     * The settings and sources of metrics and checks that come from outside the kubelet.
      *
      * @param proxyAddress the address of the service proxy's metrics endpoint; empty for none
      * @param client the current state of the kubelet's client certificate
      * @param serving the current state of its serving certificate
+     * @param virtualIps those of the API, which the probe of the pod network tests
      */
     public record Monitoring(
             Optional<InetSocketAddress> proxyAddress,
             Supplier<CertificateState> client,
-            Supplier<CertificateState> serving) {}
+            Supplier<CertificateState> serving,
+            List<InetSocketAddress> virtualIps) {}
 
     /** The state of a certificate that is renewed while the node runs. */
     public record CertificateState(Instant expiry, long renewalFailures) {}

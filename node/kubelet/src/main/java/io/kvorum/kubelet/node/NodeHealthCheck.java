@@ -30,7 +30,7 @@ public final class NodeHealthCheck {
 
     private final CriClient cri;
     private final TaskRegistry tasks;
-    private final BooleanSupplier runtimeIsUp;
+    private final Readiness readiness;
     private final Supplier<Pressure> pressure;
     private final Supplier<List<String>> volumesInUse;
     private final Supplier<SortedMap<String, DeviceCount>> devices;
@@ -40,16 +40,19 @@ public final class NodeHealthCheck {
     private volatile StatusResponse runtimeStatus = StatusResponse.getDefaultInstance();
     private volatile String runtimeVersion = "containerd://unknown";
 
+    /** @param obstacle the reason why no pod could work, such as a missing capability of the kernel */
+    public record Readiness(BooleanSupplier runtimeIsUp, Supplier<Optional<String>> obstacle) {}
+
     public NodeHealthCheck(
             CriClient cri,
             TaskRegistry tasks,
-            BooleanSupplier runtimeIsUp,
+            Readiness readiness,
             Supplier<Pressure> pressure,
             Supplier<List<String>> volumesInUse,
             Supplier<SortedMap<String, DeviceCount>> devices) {
         this.cri = cri;
         this.tasks = tasks;
-        this.runtimeIsUp = runtimeIsUp;
+        this.readiness = readiness;
         this.pressure = pressure;
         this.volumesInUse = volumesInUse;
         this.devices = devices;
@@ -79,7 +82,7 @@ public final class NodeHealthCheck {
         if (isShuttingDown) {
             return Optional.of("node is shutting down");
         }
-        return brokenTask(tasks.broken()).or(this::runtimeTrouble);
+        return brokenTask(tasks.broken()).or(readiness.obstacle()).or(this::runtimeTrouble);
     }
 
     /** Omits the duration and the reason, because each change of the message is a write to the Node. */
@@ -101,7 +104,7 @@ public final class NodeHealthCheck {
     }
 
     private Optional<String> runtimeTrouble() {
-        if (!runtimeIsUp.getAsBoolean()) {
+        if (!readiness.runtimeIsUp().getAsBoolean()) {
             recentCondition.forget();
             return Optional.of("container runtime is down");
         }

@@ -88,7 +88,7 @@ class NodeStatusReporterTest {
         var health = new NodeHealthCheck(
                 parts.started("CRI", new CriClient(socket)),
                 podTasks,
-                () -> true,
+                new NodeHealthCheck.Readiness(() -> true, Optional::empty),
                 pressure::look,
                 List::of,
                 TreeMap::new);

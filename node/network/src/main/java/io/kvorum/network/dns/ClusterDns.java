@@ -5,6 +5,7 @@ import io.kvorum.client.informer.Informers;
 import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
+import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.ActualEndpoints;
 import io.kvorum.network.IpBatch;
@@ -38,6 +39,7 @@ public final class ClusterDns implements AutoCloseable {
     private static final Duration RETRY = Duration.ofSeconds(5);
 
     private final DnsConfig config;
+    private final Forwarder forwarder;
     private final Responder responder;
     private final CustomDnsWatch custom;
     private final BackgroundTask task;
@@ -70,14 +72,12 @@ public final class ClusterDns implements AutoCloseable {
                                 ourselves,
                                 upstreams -> new Forwarder(() -> upstreams, UPSTREAM_TIMEOUT, clock, random))
                         .read());
+        this.forwarder = new Forwarder(
+                new ResolvConf(config.resolvConf(), ourselves, clock)::servers, UPSTREAM_TIMEOUT, clock, random);
         this.responder = new Responder(
                 new ClusterZone(
                         new InformerClusterView(informers, endpoints), domain(config.domain()), serviceAddress, own),
-                new Forwarder(
-                        new ResolvConf(config.resolvConf(), ourselves, clock)::servers,
-                        UPSTREAM_TIMEOUT,
-                        clock,
-                        random),
+                forwarder,
                 custom,
                 random);
         this.task = BackgroundTask.named("dns-start")
@@ -112,6 +112,11 @@ public final class ClusterDns implements AutoCloseable {
             task.wake(); // The task retries and reports it.
         }
         task.start();
+    }
+
+    /** Checks the upstream name servers. Blocks, but sends a query only after a pod's query has failed. */
+    public List<NodeProblem> checkUpstream() {
+        return forwarder.check();
     }
 
     /** Restores the listen address if it was removed, in the background. */

@@ -1,5 +1,7 @@
 package io.kvorum.network.dns;
 
+import io.kvorum.model.health.NodeProblem;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.network.dns.Responder.Transport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -16,10 +18,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Type;
 
 /** Forwards queries to the upstream name servers in order, and caches responses briefly. Thread-safe; blocks. */
 final class Forwarder {
@@ -37,6 +44,8 @@ final class Forwarder {
     private final UpstreamExchange exchange;
     private final Semaphore space = new Semaphore(MAX_AT_ONCE);
     private final AtomicBoolean isOverloaded = new AtomicBoolean();
+    private volatile boolean hasAnswered;
+    private volatile boolean hasLastQueryFailed;
     /**
      * The time since which each server has been unresponsive. In practice the map is bounded by the number of servers in resolv.conf; it
      * is cleared if it grows beyond that number.
@@ -86,6 +95,8 @@ final class Forwarder {
                 Message answer = exchange.ask(server, query, transport, timeout);
                 silentSince.remove(server);
                 if (!isFailure(answer)) {
+                    hasAnswered = true;
+                    hasLastQueryFailed = false;
                     cache.keep(query, answer);
                     return Optional.of(answer);
                 }
@@ -98,7 +109,36 @@ final class Forwarder {
                         .log("upstream name server is not responding");
             }
         }
+        hasLastQueryFailed = true;
         return failure;
+    }
+
+    /**
+     * Tests the servers if a pod's last query has failed, which may have been due to the name. It is only advice at a site whose
+     * servers have never answered, such as one without an uplink.
+     */
+    List<NodeProblem> check() {
+        List<InetSocketAddress> all = hasLastQueryFailed ? inOrder() : List.of();
+        if (all.isEmpty() || all.stream().anyMatch(this::isWorking)) {
+            hasLastQueryFailed = false;
+            return List.of();
+        }
+        String names =
+                all.stream().map(InetSocketAddress::getHostString).sorted().collect(Collectors.joining(", "));
+        return List.of(new NodeProblem(
+                        ProblemKind.UPSTREAM_DNS_FAILING,
+                        "pods cannot resolve external names, because no name server works (%s)".formatted(names))
+                .warningIf(hasAnswered));
+    }
+
+    /** A server for internal names only may refuse the query. */
+    private boolean isWorking(InetSocketAddress server) {
+        try {
+            Message query = Message.newQuery(Record.newRecord(Name.root, Type.NS, DClass.IN));
+            return exchange.ask(server, query, Transport.UDP, timeout).getRcode() != Rcode.SERVFAIL;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     private static boolean isFailure(Message answer) {

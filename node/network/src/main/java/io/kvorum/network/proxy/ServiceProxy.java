@@ -56,6 +56,13 @@ public final class ServiceProxy implements AutoCloseable {
 
     private static final Duration RETRY = Duration.ofSeconds(2);
 
+    /**
+     * The failure of the last sync.
+     *
+     * @param hasOlderRules true if the kernel still has rules of this or an earlier process
+     */
+    public record RuleFailure(String reason, boolean hasOlderRules) {}
+
     /** The state of the cluster and of this node, from which the rules are computed. */
     public record Sources(Informers informers, LocalPods localPods, TrafficGate gate) {}
 
@@ -76,6 +83,7 @@ public final class ServiceProxy implements AutoCloseable {
     private final SyncListener listener;
     private final PendingTriggerTimes triggerTimes;
     private final BackgroundTask task;
+    private volatile Optional<RuleFailure> ruleFailure = Optional.empty();
 
     /** @param configs one for each IP family, the primary one first */
     public ServiceProxy(
@@ -204,11 +212,17 @@ public final class ServiceProxy implements AutoCloseable {
             triggerTimes.removeOldest(triggers.size());
             listener.synced(Duration.ofNanos(System.nanoTime() - startNanos), triggers);
             health.synced();
+            ruleFailure = Optional.empty();
             return pause(allSlices);
         } catch (RuntimeException failure) {
 
             listener.failed(Duration.ofNanos(System.nanoTime() - startNanos));
             health.failed();
+            if (config.leadsServices()) {
+                ruleFailure = Optional.of(new RuleFailure(
+                        String.valueOf(failure.getMessage()).lines().findFirst().orElse(""),
+                        isServing() || hasRules(config.family())));
+            }
             throw failure;
         }
     }
@@ -252,6 +266,10 @@ public final class ServiceProxy implements AutoCloseable {
     /** Returns true if rules that this process loaded are in the kernel. A failed update leaves the previous rules. */
     public boolean isServing() {
         return families.getFirst().isServing();
+    }
+
+    public Optional<RuleFailure> ruleFailure() {
+        return ruleFailure;
     }
 
     /** The reachability of each other node that hosts Service endpoints. */

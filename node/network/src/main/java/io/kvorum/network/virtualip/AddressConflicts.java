@@ -1,23 +1,36 @@
 package io.kvorum.network.virtualip;
 
+import io.kvorum.model.health.NodeProblem;
+import io.kvorum.model.health.ProblemKind;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports foreign hosts that answer for a virtual IP. Not thread-safe. */
+/** Reports foreign hosts that answer for a virtual IP. One thread reports; any thread may read the problems. */
 final class AddressConflicts {
     private static final Logger LOG = LoggerFactory.getLogger(AddressConflicts.class);
     /** Shorter than the lifetime of an Event. */
     private static final long REPEAT_MILLIS = Duration.ofMinutes(30).toMillis();
 
+    /** Longer than the pause between two checks for other hosts. */
+    private static final long LIFETIME_MILLIS = Duration.ofSeconds(45).toMillis();
+    /** A handover from a server of an earlier release takes less. */
+    private static final long CONFIRMATION_MILLIS = Duration.ofSeconds(10).toMillis();
+
+    private record Sighting(InetAddress address, Mac host, long firstMillis, long lastMillis) {}
+
     private record Conflict(InetAddress address, boolean isHeld) {}
 
     private final Consumer<String> warning;
     private final Map<Conflict, Long> reportedAtMillis = new LinkedHashMap<>();
+    private volatile @Nullable Sighting sighting;
 
     AddressConflicts(Consumer<String> warning) {
         this.warning = warning;
@@ -25,6 +38,8 @@ final class AddressConflicts {
 
     /** @param isHeld true if this server holds the address too; it is then the leader, so the other host is not an older server */
     void report(InetAddress address, Mac host, boolean isHeld, long nowMillis) {
+        long firstMillis = current(nowMillis).map(Sighting::firstMillis).orElse(nowMillis);
+        sighting = new Sighting(address, host, firstMillis, nowMillis);
         var conflict = new Conflict(address, isHeld);
         Long reported = reportedAtMillis.get(conflict);
         if (reported != null && nowMillis - reported < REPEAT_MILLIS) {
@@ -44,5 +59,18 @@ final class AddressConflicts {
             entry.log(
                     "not taking the virtual IP, because another host or a server of an earlier release answers for it");
         }
+    }
+
+    List<NodeProblem> problems(long nowMillis) {
+        return current(nowMillis).filter(seen -> seen.lastMillis() - seen.firstMillis() >= CONFIRMATION_MILLIS).stream()
+                .map(seen -> new NodeProblem(
+                        ProblemKind.VIRTUAL_IP_CONFLICT,
+                        "the foreign host %s answers for the virtual IP %s"
+                                .formatted(seen.host(), seen.address().getHostAddress())))
+                .toList();
+    }
+
+    private Optional<Sighting> current(long nowMillis) {
+        return Optional.ofNullable(sighting).filter(seen -> nowMillis - seen.lastMillis() < LIFETIME_MILLIS);
     }
 }

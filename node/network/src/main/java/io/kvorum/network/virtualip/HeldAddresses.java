@@ -40,6 +40,10 @@ final class HeldAddresses implements AutoCloseable {
         }
     }
 
+    boolean contains(InetAddress address) {
+        return renewedAtMillis.containsKey(address);
+    }
+
     boolean isEmpty() {
         return renewedAtMillis.isEmpty();
     }

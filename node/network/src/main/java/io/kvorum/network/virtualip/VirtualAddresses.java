@@ -1,6 +1,7 @@
 package io.kvorum.network.virtualip;
 
 import io.kvorum.model.EnvironmentFailed;
+import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.NetworkUpdateFailed;
 import java.net.InetAddress;
@@ -72,6 +73,14 @@ public final class VirtualAddresses implements AutoCloseable {
                 .onPlatformThread()
                 .build(() -> step().run());
         task.start();
+    }
+
+    public synchronized boolean holds(InetAddress address) {
+        return held.contains(address);
+    }
+
+    public List<NodeProblem> problems() {
+        return conflicts.problems(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
     /** Returns the wait for the next step, which runs without the lock. */

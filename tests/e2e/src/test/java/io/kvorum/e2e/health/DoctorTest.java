@@ -92,8 +92,8 @@ class DoctorTest {
                 "the agent's Node",
                 LIMIT,
                 () -> CLUSTER.tryKubectl("h1", "get", "node", "h4").exitCode() == 0);
-        assertThat(awaitHealthy("h1")).contains("20 passed, 0 failed, 0 skipped, 0 not applicable");
-        assertThat(awaitHealthy("h4")).contains("9 passed, 0 failed, 0 skipped, 11 not applicable");
+        assertThat(awaitHealthy("h1")).contains("21 passed, 0 failed, 0 skipped, 0 not applicable");
+        assertThat(awaitHealthy("h4")).contains("10 passed, 0 failed, 0 skipped, 11 not applicable");
     }
 
     @Test

@@ -54,6 +54,8 @@ final class CommandsTestedElsewhere {
             reasons.put(command, "QuickStartTest runs it");
         }
         Stream.of("k3s status", "k3s status -o json").forEach(command -> reasons.put(command, "StatusTest runs it"));
+        reasons.put(
+                "k3s status --acknowledge EvenServerCount --for 72h", "NodeProblemsTest runs it with another problem");
         Stream.of("k3s doctor", "k3s doctor -o json", "k3s doctor --bundle")
                 .forEach(command -> reasons.put(command, "DoctorTest runs it"));
         Stream.of(

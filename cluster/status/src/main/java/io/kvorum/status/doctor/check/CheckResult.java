@@ -8,13 +8,20 @@ import java.util.stream.Stream;
  *
  * @param summary what was verified, or why the check does not apply; empty for the other statuses
  * @param skipped the reason for each part of the check that could not run
+ * @param notes advice and acknowledged problems, which do not fail the check
  */
-public record CheckResult(String check, Status status, String summary, List<Finding> findings, List<String> skipped) {
+public record CheckResult(
+        String check, Status status, String summary, List<Finding> findings, List<String> skipped, List<String> notes) {
     private static final int MAX_NAMES = 5;
 
     public CheckResult {
         findings = List.copyOf(findings);
         skipped = List.copyOf(skipped);
+        notes = List.copyOf(notes);
+    }
+
+    public CheckResult(String check, Status status, String summary, List<Finding> findings, List<String> skipped) {
+        this(check, status, summary, findings, skipped, List.of());
     }
 
     /** A check has passed only if all of it ran on the reachable nodes. */
@@ -43,6 +50,19 @@ public record CheckResult(String check, Status status, String summary, List<Find
                         "",
                         Stream.concat(findings.stream(), more.stream()).toList(),
                         skipped);
+    }
+
+    /** Replaces the summary of a passed check, which a note would contradict. */
+    CheckResult withNotes(List<String> added) {
+        return added.isEmpty()
+                ? this
+                : new CheckResult(
+                        check,
+                        status,
+                        status == Status.PASSED ? "nothing needs action" : summary,
+                        findings,
+                        skipped,
+                        added);
     }
 
     static CheckResult notApplicable(String check, String reason) {

@@ -1,6 +1,7 @@
 package io.kvorum.status.doctor.check;
 
 import io.kvorum.model.UrlHost;
+import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.Facts;
 import io.kvorum.status.doctor.facts.LocalNode;
 import io.kvorum.status.doctor.facts.Peer;
@@ -22,11 +23,17 @@ public final class Checks {
     private final Facts facts;
     private final LocalNode local;
     private final List<String> unreachable;
+    private final StatusProblems problems;
 
     private Checks(Facts facts) {
         this.facts = facts;
         this.local = facts.local();
         this.unreachable = names(peer -> !peer.hasOpenPort());
+        this.problems = local.server() == null
+                ? StatusProblems.ofAgent(
+                        local.name(),
+                        local.service().isRunning() ? facts.nodeList() : Fact.unknown("the agent is not running"))
+                : StatusProblems.ofServer(local.name(), facts.status());
     }
 
     /** @param addresses further load balancer addresses that the certificates must have */
@@ -50,7 +57,7 @@ public final class Checks {
         } else {
             results.addAll(checks.ofServer(server, addresses));
         }
-        return results;
+        return checks.problems.addTo(results);
     }
 
     private List<CheckResult> ofAnyNode() {
@@ -60,17 +67,22 @@ public final class Checks {
         return List.of(
                 ServiceCheck.judge(local.name(), local.service(), facts.localApi(), facts.status())
                         .with(facts.isSqliteDamaged() ? List.of(ServiceCheck.damagedSqlite(local.name())) : List.of()),
-                SettingsCheck.judge(local.name(), local.service().unsupportedSettings(), facts.status()),
+                SettingsCheck.judge(
+                        local.name(),
+                        local.service().unsupportedSettings(),
+                        facts.status().known().isPresent()),
                 new NodeCheck(facts).judge(missingPeers()),
                 local.server() == null
                         ? TaskCheck.ofAgent(local.name(), facts.agentTasks(), service)
-                        : notingUnreachableServers(TaskCheck.ofServers(facts.status(), service, unreachable)),
+                        : notingUnreachableServers(problems.check("tasks", TaskCheck.VERIFIED)),
                 notingUnreachableServers(HostChecks.fsync(hosts)),
                 HostChecks.disk(hosts, facts.nodes()).without(unreachable),
                 HostChecks.memory(hosts, facts.nodes()).without(unreachable),
                 network(unreachable, NetworkChecks::clock),
                 network(names(peer -> peer.respondsToNothing() || removed.contains(peer.name())), NetworkChecks::ports),
-                network(unreachable, checks -> checks.mtu(hosts)));
+                network(unreachable, checks -> checks.mtu(hosts)),
+                problems.check("pod-network", "no probe of the pod network fails")
+                        .without(unreachable));
     }
 
     private List<CheckResult> ofServer(LocalNode.Server server, List<String> addresses) {
@@ -90,11 +102,11 @@ public final class Checks {
                                         UrlHost.of(local.host().address()),
                                         server.url().getPort())),
                 notingUnreachableServers(HostChecks.snapshots(without(reachable(facts.hosts()), "witness"))),
-                BackupCheck.judge(local.name(), facts.status()),
-                VolumeCheck.judge(local.name(), facts.status()),
+                problems.check("backups", "every local-path volume has a backup, and no backup has failed"),
+                problems.check("volumes", "no replicated volume lacks a current copy"),
                 WebhookCheck.judge(local.name(), facts.webhooks()),
                 PlacementCheck.judge(local.name(), facts.placement(), facts.nodeList()),
-                WorkloadCheck.judge(local.name(), facts.status()));
+                problems.check("workloads", "no workload has been without an available pod for a minute"));
     }
 
     private CheckResult notingUnreachableServers(CheckResult result) {

@@ -4,7 +4,7 @@ import io.kvorum.status.doctor.check.Finding.Severity;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.HostFacts;
 import io.kvorum.status.doctor.facts.NodeFacts;
-import java.time.Duration;
+import io.kvorum.status.rule.HostLimits;
 import java.time.Instant;
 import java.util.List;
 import java.util.SortedMap;
@@ -14,9 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Judges the disks, memory and snapshots of hosts. */
 final class HostChecks {
-    private static final long MIB = 1 << 20;
-    private static final Duration SLOW_FSYNC = Duration.ofMillis(10);
-    private static final Duration VERY_SLOW_FSYNC = Duration.ofMillis(100);
+    private static final long MIB = HostLimits.MIB;
     private static final String NO_DATASTORE = "this host does not store the datastore";
     private static final String PRUNE_IMAGES = "k3s crictl rmi --prune";
     private static final String LIST_PROCESSES = "ps -eo pid,rss,comm --sort=-rss | head";
@@ -30,10 +28,10 @@ final class HostChecks {
             return CheckResult.notApplicable("fsync", NO_DATASTORE);
         }
         result.requireEach(measured).forEach((node, fsync) -> {
-            if (fsync.median().compareTo(SLOW_FSYNC) > 0) {
+            if (fsync.median().compareTo(HostLimits.SLOW_FSYNC) > 0) {
                 String directory = FixCommands.quote(fsync.directory());
                 result.add(new Finding(
-                        Severity.errorIf(fsync.median().compareTo(VERY_SLOW_FSYNC) > 0),
+                        Severity.errorIf(fsync.median().compareTo(HostLimits.VERY_SLOW_FSYNC) > 0),
                         "fsync takes %d ms in %s on %s".formatted(fsync.median().toMillis(), fsync.directory(), node),
                         "Every write to the cluster waits for fsync, and a slow disk can cause leader elections. Stop other heavy writers, or move the datastore to an SSD. The command assumes one at /mnt/ssd.",
                         node,
@@ -41,14 +39,14 @@ final class HostChecks {
                                 .formatted(directory)));
             }
         });
-        return result.build("the median fsync takes at most %d ms".formatted(SLOW_FSYNC.toMillis()));
+        return result.build("the median fsync takes at most %d ms".formatted(HostLimits.SLOW_FSYNC.toMillis()));
     }
 
     static CheckResult disk(SortedMap<String, Fact<HostFacts>> hosts, Fact<List<NodeFacts>> nodes) {
         var result = new ResultBuilder("disk");
         result.requireEach(hosts).forEach((node, host) -> {
             for (HostFacts.Disk disk : result.require(node, host.disks()).orElse(List.of())) {
-                if (disk.freeBytes() < Math.max(1024 * MIB, disk.totalBytes() / 10)) {
+                if (HostLimits.isDiskLow(disk.freeBytes(), disk.totalBytes())) {
                     result.add(new Finding(
                             Severity.errorIf(disk.freeBytes() < Math.max(256 * MIB, disk.totalBytes() / 20)),
                             "%s on %s has %d MiB free of %d MiB"
@@ -68,7 +66,7 @@ final class HostChecks {
         var result = new ResultBuilder("memory");
         result.requireEach(hosts)
                 .forEach((node, host) -> result.require(node, host.memory())
-                        .filter(memory -> memory.availableBytes() < 256 * MIB)
+                        .filter(memory -> memory.availableBytes() < HostLimits.MIN_MEMORY_BYTES)
                         .ifPresent(memory -> result.add(new Finding(
                                 Severity.errorIf(memory.availableBytes() < 100 * MIB),
                                 "%s has %d MiB of memory available of %d MiB"

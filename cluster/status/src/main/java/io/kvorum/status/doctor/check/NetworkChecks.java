@@ -5,6 +5,7 @@ import io.kvorum.status.doctor.check.Finding.Severity;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.HostFacts;
 import io.kvorum.status.doctor.facts.Peer;
+import io.kvorum.status.rule.HostLimits;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,8 +19,6 @@ import java.util.stream.Collectors;
 /** Judges the ports, packet sizes and clocks between this host and the other nodes. */
 final class NetworkChecks {
     private static final int VXLAN_PORT = 8472;
-    private static final Duration SKEW = Duration.ofSeconds(1);
-    private static final Duration LARGE_SKEW = Duration.ofSeconds(30);
     private static final Duration MAX_UNCERTAINTY = Duration.ofSeconds(2);
 
     private final String self;
@@ -190,22 +189,19 @@ final class NetworkChecks {
             if (ahead.abs()
                             .minus(offset.uncertainty())
                             .minus(median.getValue().uncertainty())
-                            .compareTo(SKEW)
+                            .compareTo(HostLimits.CLOCK_SKEW)
                     > 0) {
                 result.add(new Finding(
-                        Severity.errorIf(ahead.abs().compareTo(LARGE_SKEW) > 0),
-                        "the clock of %s is %d s %s that of %s"
-                                .formatted(
-                                        node,
-                                        Math.round(ahead.abs().toMillis() / 1000.0),
-                                        ahead.isNegative() ? "behind" : "ahead of",
-                                        median.getKey()),
+                        Severity.errorIf(ahead.abs().compareTo(HostLimits.LARGE_CLOCK_SKEW) > 0),
+                        "the clock of %s is %s that of %s"
+                                .formatted(node, HostLimits.describeSkew(ahead), median.getKey()),
                         "Tokens and certificates expire at the wrong time, and CronJobs and logs disagree. Synchronize both hosts with the same NTP server; a site without internet access needs its own.",
                         node,
                         "timedatectl set-ntp true"));
             }
         });
-        return finish(result, "clock", "no clock differs by more than %d s".formatted(SKEW.toSeconds()));
+        return finish(
+                result, "clock", "no clock differs by more than %d s".formatted(HostLimits.CLOCK_SKEW.toSeconds()));
     }
 
     private ResultBuilder begin(String check) {

@@ -66,7 +66,7 @@ record NodeCheck(Facts facts) {
             return "see docs/operating/recovery.md#permanent-quorum-loss";
         }
         return mayHaveData
-                ? "see " + WorkloadCheck.LOST_VOLUMES
+                ? "see " + StatusProblems.LOST_VOLUMES
                 : "run `kubectl delete node %s`".formatted(FixCommands.quote(peer.name()));
     }
 

@@ -6,20 +6,17 @@ import io.kvorum.snapshots.restore.LocalSnapshots;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.HostFacts;
 import io.kvorum.status.doctor.facts.HostPlan;
+import io.kvorum.status.rule.FsyncTime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -31,9 +28,6 @@ import java.util.stream.Stream;
 /** Measures this host's disks, memory and network interface. Stateless. */
 public final class HostProbe {
     private static final Duration LIMIT = Duration.ofSeconds(8);
-    private static final Duration SYNC_BUDGET = Duration.ofSeconds(2);
-    private static final int SYNCS = 21;
-    private static final int PAGE_BYTES = 4096;
     private static final Duration FIRST_SNAPSHOT_GRACE = Duration.ofMinutes(10);
     private static final Pattern SNAPSHOT_NAME = Pattern.compile("[^.].*-(\\d{9,11})(\\.zip)?");
 
@@ -90,26 +84,8 @@ public final class HostProbe {
         return new HostFacts.Uplink(device.getName(), device.getMTU());
     }
 
-    /**
-     * Measures the fsync time with a temporary file. The file is unlinked as soon as it is open, so nothing remains even if the process
-     * is killed.
-     */
     private static HostFacts.Fsync fsync(Path directory) throws IOException {
-        Path file = directory.resolve(".doctor-" + ProcessHandle.current().pid() + "-"
-                + Thread.currentThread().threadId());
-        List<Duration> times = new ArrayList<>();
-        try (var channel = FileChannel.open(
-                file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
-            long end = System.nanoTime() + SYNC_BUDGET.toNanos();
-            do {
-                long begun = System.nanoTime();
-                channel.write(ByteBuffer.allocate(PAGE_BYTES));
-                channel.force(false);
-                times.add(Duration.ofNanos(System.nanoTime() - begun));
-            } while (times.size() < SYNCS && System.nanoTime() - end < 0);
-        }
-        Collections.sort(times);
-        return new HostFacts.Fsync(directory.toString(), times.get(times.size() / 2));
+        return new HostFacts.Fsync(directory.toString(), FsyncTime.median(directory));
     }
 
     static HostFacts.Snapshots snapshots(Path dataDir, HostPlan.Datastore datastore) throws IOException {

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.json.JsonMapper;
 
 class ClusterChecksTest {
     private static final Fact<List<NodeFacts>> NODE_A =
@@ -31,19 +30,16 @@ class ClusterChecksTest {
     }
 
     @Test
-    void brokenTasksOfServersAreFindingsAndUnknownTasksAreSkipped() {
-        CheckResult result = TaskCheck.ofServers(Fact.of(JsonMapper.shared().readTree("""
-                {"servers": [
-                  {"name": "a", "reachable": true, "tasks": [{"name": "x", "state": "retrying", "message": "x: retrying"}]},
-                  {"name": "b", "reachable": true, "tasks": [{"name": "y", "state": "hung", "message": "y: hung"}]},
-                  {"name": "c", "reachable": true},
-                  {"name": "d", "reachable": false, "tasks": null}]}""")), "k3s", List.of());
+    void addressThroughWhichAServerJoinedIsNotRequired() {
+        var nodes = Fact.of(List.of(new NodeFacts("b", "10.0.0.2", "", "10.0.0.1", List.of())));
 
-        assertThat(result.findings())
-                .extracting(Finding::problem)
-                .containsExactly("a background task on b is broken: y: hung");
-        assertThat(result.skipped())
-                .containsExactly("c: it runs a release that does not report its tasks", "d: it is unreachable");
+        assertThat(CertificateCheck.judge(
+                                new TreeMap<>(Map.of("b", Fact.of(List.of("b")))),
+                                new TreeMap<>(Map.of("b", flag("x"))),
+                                nodes,
+                                List.of())
+                        .status())
+                .isEqualTo(Status.PASSED);
     }
 
     @Test

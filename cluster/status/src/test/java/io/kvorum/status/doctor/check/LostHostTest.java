@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.Json;
-import io.kvorum.status.ProblemKind;
+import io.kvorum.model.health.HealthProblem.Severity;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.status.StatusJson;
+import io.kvorum.status.doctor.DoctorReport;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.Facts;
 import io.kvorum.status.doctor.facts.HostFacts;
@@ -21,12 +23,15 @@ import io.kvorum.status.doctor.facts.WebhookFacts;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
 /** Runs all checks on server a of three servers, of which c is down. */
@@ -84,10 +89,7 @@ class LostHostTest {
     @Test
     void otherProblemsAreStillReported() {
         isSqliteDamaged = true;
-        status.withArray("/servers/1/tasks")
-                .addObject()
-                .put("name", "notification-delivery")
-                .put("state", "retrying");
+        status.withArray("/advice").add(StatusJson.write(ProblemKind.NOTIFICATIONS_UNDELIVERED.of("b", "")));
         status.withArray("/problemDetails")
                 .add(StatusJson.write(ProblemKind.WORKLOAD_UNAVAILABLE.of("StatefulSet/shop/ledger", "")))
                 .add(StatusJson.write(ProblemKind.INGRESS_ROLLOUT_STALLED.of("", "")));
@@ -99,6 +101,27 @@ class LostHostTest {
                         "k3s notify test",
                         "kubectl -n shop describe statefulset/ledger; kubectl -n shop get events --field-selector type=Warning",
                         "kubectl -n kube-system describe pods -l app.kubernetes.io/name=traefik");
+    }
+
+    @Test
+    void problemsOfTheStatusAboutTheLostHostAreNotRepeated() {
+        status.withArray("/problemDetails")
+                .add(StatusJson.write(ProblemKind.SERVER_UNREACHABLE.of("c", "c is unreachable")))
+                .add(StatusJson.write(ProblemKind.NODE_NOT_READY.of("b", "b is not ready")));
+
+        assertThat(findings())
+                .extracting(Finding::problem)
+                .containsExactly("c (10.0.0.3) does not respond to a", "b is not ready");
+    }
+
+    @ParameterizedTest
+    @EnumSource(ProblemKind.class)
+    void everyKindOfProblemIsShown(ProblemKind kind) {
+        status.withArray(kind.severity() == Severity.ADVICE ? "/advice" : "/problemDetails")
+                .add(StatusJson.write(kind.of("b", "marker")));
+
+        assertThat(new DoctorReport(Instant.EPOCH, "a", "server", "", judge()).text())
+                .containsPattern("(?m)^(note|WARNING|ERROR) +" + kind.check() + " +marker$");
     }
 
     private List<Finding> findings() {

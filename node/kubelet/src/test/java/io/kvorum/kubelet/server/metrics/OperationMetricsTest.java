@@ -50,7 +50,8 @@ class OperationMetricsTest {
         var monitoring = new KubeletConfig.Monitoring(
                 Optional.empty(),
                 () -> new CertificateState(NOW.plus(Duration.ofDays(365)), 0),
-                () -> new CertificateState(NOW.minusSeconds(60), 2));
+                () -> new CertificateState(NOW.minusSeconds(60), 2),
+                List.of());
         MetricsText text = new MetricsText();
         new OperationMetrics(meters, monitoring, InstantSource.fixed(NOW)).addTo(text);
         return text.toString().lines().toList();

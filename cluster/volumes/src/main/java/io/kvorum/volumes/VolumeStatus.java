@@ -1,5 +1,6 @@
-package io.kvorum.status;
+package io.kvorum.volumes;
 
+import io.kvorum.model.health.HealthProblem;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -13,6 +14,8 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public record VolumeStatus(
         String name, String claim, long sizeBytes, String state, String message, List<CopyStatus> copies) {
+    public static final String FIELD = "volumes";
+
     /** @param percent the progress of the activities {@code resynchronizing} and {@code verifying} */
     public record CopyStatus(String node, boolean owner, boolean current, String activity, int percent) {
         public String describe() {

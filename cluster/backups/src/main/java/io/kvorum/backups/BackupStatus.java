@@ -1,5 +1,7 @@
-package io.kvorum.status;
+package io.kvorum.backups;
 
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.status.StatusJson;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -10,6 +12,8 @@ import tools.jackson.databind.JsonNode;
 
 /** The backups in the cluster's status. The components are the fields of its JSON form, in which a missing time is null. */
 public record BackupStatus(List<Target> targets, List<Volume> volumes) {
+    public static final String FIELD = "backups";
+
     /** A configured target, with the times of its last backup and its last restore test. */
     public record Target(
             String name, @Nullable Instant saved, @Nullable Instant tested) {}
@@ -23,7 +27,7 @@ public record BackupStatus(List<Target> targets, List<Volume> volumes) {
             @Nullable String consistency) {}
 
     /** The status and its problems. */
-    public record Report(BackupStatus status, List<HealthProblem> problems) {}
+    record Report(BackupStatus status, List<HealthProblem> problems) {}
 
     /** Returns null for the status of an earlier release. */
     public static @Nullable BackupStatus read(JsonNode json) {

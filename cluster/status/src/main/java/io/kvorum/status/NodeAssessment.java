@@ -1,0 +1,193 @@
+package io.kvorum.status;
+
+import static io.kvorum.status.StatusAssessment.limited;
+import static io.kvorum.status.StatusAssessment.sentence;
+
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.HealthProblem.Severity;
+import io.kvorum.model.health.NodeProblem;
+import io.kvorum.model.health.ProblemKind;
+import io.kvorum.status.node.NodeReports;
+import io.kvorum.status.rule.FlagDifference;
+import io.kvorum.status.rule.HostLimits;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Derives the problems of single nodes, and of differences between servers, from their Nodes and reports. Immutable. */
+final class NodeAssessment {
+    private static final int MAX_NODES = 5;
+    private static final String SILENT_KUBELET = "Kubelet stopped posting node status.";
+
+    private final List<Observation.Server> servers;
+    private final List<NodeState> nodes;
+    private final Set<String> unreachable;
+    private final Set<String> notReady;
+
+    NodeAssessment(List<Observation.Server> servers, List<NodeState> nodes) {
+        this.servers = servers;
+        this.nodes = nodes;
+        this.unreachable = servers.stream()
+                .filter(server -> !server.isReachable())
+                .map(Observation.Server::name)
+                .collect(Collectors.toSet());
+        this.notReady = nodes.stream()
+                .filter(node -> !node.isReady())
+                .map(NodeState::name)
+                .collect(Collectors.toSet());
+    }
+
+    boolean isNotReady(String node) {
+        return notReady.contains(node);
+    }
+
+    /** Omits the unreachable servers, whose problem names this consequence. */
+    List<HealthProblem> readiness() {
+        ProblemKind kind = ProblemKind.NODE_NOT_READY;
+        List<HealthProblem> problems = nodes.stream()
+                .filter(node -> !node.isReady() && !unreachable.contains(node.name()))
+                .map(node -> kind.of(
+                        node.name(),
+                        sentence(
+                                "Node %s is not ready".formatted(node.name()),
+                                node.readyMessage().equals(SILENT_KUBELET)
+                                        ? "its host is off or disconnected, or its service is stopped"
+                                        : node.readyMessage())))
+                .toList();
+        return limited(problems, MAX_NODES, total -> kind.of("", "In total, %d nodes are not ready.".formatted(total)));
+    }
+
+    List<HealthProblem> others() {
+        SortedMap<String, String> dnsFailures = dnsFailures();
+        List<HealthProblem> clocks = clocks();
+        return Stream.of(
+                        dns(dnsFailures),
+                        reported(dnsFailures.keySet(), !clocks.isEmpty()),
+                        clocks,
+                        settings(),
+                        flags())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Also reads the servers' tasks, because a node cannot update its conditions without a quorum. */
+    private SortedMap<String, String> dnsFailures() {
+        SortedMap<String, String> failures = new TreeMap<>();
+        for (NodeState node : nodes) {
+            if (node.isReady() && node.dnsFailure() != null) {
+                failures.put(node.name(), node.dnsFailure());
+            }
+        }
+        reports()
+                .forEach(report -> Stream.ofNullable(report.tasks())
+                        .flatMap(List::stream)
+                        .filter(task -> task.name().equals("dns-start") && !task.isBroken())
+                        .forEach(task -> failures.putIfAbsent(report.name(), task.message())));
+        return failures;
+    }
+
+    private static List<HealthProblem> dns(SortedMap<String, String> failures) {
+        ProblemKind kind = ProblemKind.DNS_UNAVAILABLE;
+        List<HealthProblem> problems = failures.entrySet().stream()
+                .map(node -> kind.of(
+                        node.getKey(),
+                        sentence("Pods on node %s cannot resolve names".formatted(node.getKey()), node.getValue())))
+                .toList();
+        return limited(
+                problems, MAX_NODES, total -> kind.of("", "In total, %d nodes have no cluster DNS.".formatted(total)));
+    }
+
+    /**
+     * Returns what the nodes report about themselves, except for the consequences of other problems. The annotation of an agent that is
+     * not Ready may be outdated.
+     *
+     * @param isServerClockWrong true if agents may have compared their clocks with a wrong one
+     */
+    private List<HealthProblem> reported(Set<String> withoutDns, boolean isServerClockWrong) {
+        Map<String, List<NodeProblem>> byNode = new HashMap<>();
+        nodes.stream()
+                .filter(node -> node.isReady() && !unreachable.contains(node.name()))
+                .forEach(node -> byNode.put(node.name(), node.problems()));
+        reports().forEach(report -> byNode.put(report.name(), report.host().problems()));
+        byNode.replaceAll((node, problems) -> problems.stream()
+                .filter(problem -> switch (problem.kind()) {
+                    case CLOCK_SKEW -> !isServerClockWrong;
+                    case POD_DNS_UNREACHABLE -> !withoutDns.contains(node) && !notReady.contains(node);
+                    case HOST_REQUIREMENT_MISSING -> !notReady.contains(node);
+                    default ->
+                        !notReady.contains(node) || !problem.kind().check().equals("pod-network");
+                })
+                .toList());
+        return new NodeReports(
+                        byNode,
+                        Stream.concat(unreachable.stream(), notReady.stream()).collect(Collectors.toSet()))
+                .problems();
+    }
+
+    /** Compares each server's clock with the median one, so that all servers name the same one. */
+    private List<HealthProblem> clocks() {
+        List<Observation.Server> measured = servers.stream()
+                .filter(server ->
+                        server.report() != null && server.report().host().time() != null)
+                .sorted(Comparator.comparing(Observation.Server::clockAhead))
+                .toList();
+        return measured.stream()
+                .flatMap(server -> skew(server, measured.get(measured.size() / 2)))
+                .toList();
+    }
+
+    private static Stream<HealthProblem> skew(Observation.Server server, Observation.Server median) {
+        Duration ahead = server.clockAhead().minus(median.clockAhead());
+        if (ahead.abs().compareTo(HostLimits.CLOCK_SKEW) <= 0) {
+            return Stream.empty();
+        }
+        String message = "The clock of %s is %s that of %s."
+                .formatted(server.name(), HostLimits.describeSkew(ahead), median.name());
+        return Stream.of(ProblemKind.CLOCK_SKEW
+                .of(server.name(), message)
+                .with(ahead.abs().compareTo(HostLimits.LARGE_CLOCK_SKEW) > 0 ? Severity.WARNING : Severity.ADVICE));
+    }
+
+    /** Prefers a server's own report, because a server may have no Node. */
+    private List<HealthProblem> settings() {
+        SortedMap<String, List<String>> settings = new TreeMap<>();
+        nodes.forEach(node -> settings.put(node.name(), node.unsupportedSettings()));
+        reports().forEach(report -> settings.put(report.name(), report.unsupportedSettings()));
+        ProblemKind kind = ProblemKind.SETTINGS_UNSUPPORTED;
+        List<HealthProblem> problems = settings.entrySet().stream()
+                .filter(node -> !node.getValue().isEmpty())
+                .map(node -> kind.of(
+                        node.getKey(),
+                        sentence(
+                                "Node %s has settings that have no effect".formatted(node.getKey()),
+                                String.join(", ", node.getValue()))))
+                .toList();
+        return limited(
+                problems,
+                MAX_NODES,
+                total -> kind.of("", "In total, %d nodes have settings that have no effect.".formatted(total)));
+    }
+
+    private List<HealthProblem> flags() {
+        Map<String, Map<String, String>> byServer = new TreeMap<>();
+        reports().forEach(report -> byServer.put(report.name(), report.host().flags()));
+        Map<String, HealthProblem> byFlag = new TreeMap<>();
+        FlagDifference.among(byServer)
+                .forEach(difference -> byFlag.putIfAbsent(
+                        difference.flag(),
+                        ProblemKind.SERVER_SETTINGS_DIFFER.of(
+                                difference.flag(), sentence("The servers' settings differ", difference.describe()))));
+        return List.copyOf(byFlag.values());
+    }
+
+    private Stream<ServerReport> reports() {
+        return servers.stream().flatMap(server -> Stream.ofNullable(server.report()));
+    }
+}

@@ -1,0 +1,91 @@
+package io.kvorum.kubelet.containerd;
+
+import io.kvorum.model.linux.Libc;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tests whether containerd's snapshotter can work on this host. A test that cannot run finds no failure. Needs root. Stateless. */
+public final class SnapshotterTrial {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotterTrial.class);
+    private static final int ENODEV = 19;
+    private static final int EINVAL = 22;
+    private static final int MNT_DETACH = 2;
+    /** The plugins that a build of containerd may omit. */
+    private static final List<String> OPTIONAL = List.of("btrfs", "zfs", "devmapper", "aufs");
+
+    private SnapshotterTrial() {}
+
+    /**
+     * Returns the reason why no container can start, with the remedy.
+     *
+     * @param scratch a directory on the file system of containerd's data, which is created and removed
+     */
+    public static Optional<String> failure(String snapshotter, Path containerd, Path scratch) {
+        try {
+            if (snapshotter.equals(ContainerDefaults.USUAL.snapshotter())) {
+                return overlayFailure(scratch);
+            }
+            return OPTIONAL.contains(snapshotter) && !hasPlugin(containerd, snapshotter)
+                    ? Optional.of(
+                            "%s has no %s snapshotter; install a containerd that has it, or use --snapshotter=native"
+                                    .formatted(containerd, snapshotter))
+                    : Optional.empty();
+        } catch (IOException | UncheckedIOException | CommandFailed failure) {
+            LOG.atDebug().setCause(failure).log("failed to test the snapshotter");
+            return Optional.empty();
+        }
+    }
+
+    private static boolean hasPlugin(Path containerd, String snapshotter) {
+        return Command.of(Duration.ofSeconds(30), containerd.toString(), "config", "default")
+                .runOrThrow()
+                .contains("io.containerd.snapshotter.v1." + snapshotter);
+    }
+
+    private static Optional<String> overlayFailure(Path scratch) throws IOException {
+        if (scratch.toString().matches(".*[,:\\\\].*")) {
+            throw new IOException("the mount options cannot contain the path " + scratch);
+        }
+        remove(scratch); // after a crash during an earlier test
+        try {
+            for (String name : List.of("lower1", "lower2", "upper", "work", "merged")) {
+                Files.createDirectories(scratch.resolve(name));
+            }
+            String options =
+                    "lowerdir=%1$s/lower2:%1$s/lower1,upperdir=%1$s/upper,workdir=%1$s/work".formatted(scratch);
+            int errno = Libc.MOUNT
+                    .call("overlay", scratch.resolve("merged").toString(), "overlay", 0L, options)
+                    .errno();
+            return errno == EINVAL || errno == ENODEV
+                    ? Optional.of(
+                            "overlayfs cannot be mounted in %s; put the data directory on ext4 or XFS, or use --snapshotter=native"
+                                    .formatted(scratch.getParent()))
+                    : Optional.empty();
+        } finally {
+            remove(scratch);
+        }
+    }
+
+    private static void remove(Path scratch) throws IOException {
+        if (Files.notExists(scratch)) {
+            return;
+        }
+        Libc.UMOUNT2.call(scratch.resolve("merged").toString(), MNT_DETACH);
+        try (Stream<Path> files = Files.walk(scratch)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}
