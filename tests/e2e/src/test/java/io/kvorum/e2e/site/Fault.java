@@ -21,7 +21,13 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
         /** Two hosts do not reach each other, but both reach the third. */
         PARTIAL_PARTITION(2, false),
         FULL_DISK(1, false),
-        CLOCK_JUMP(1, false);
+        CLOCK_JUMP(1, false),
+        FINAL_REJECT(1, false),
+        INPUT_DROP(1, false),
+        WRONG_MTU(1, false),
+        NO_NFT_EXPRESSIONS(1, false),
+        /** The disk has enough space left for the pods, but the status must warn. */
+        FILLING_DISK(1, false);
 
         private final int hostCount;
         private final boolean stopsServers;
@@ -30,10 +36,15 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
             this.hostCount = hostCount;
             this.stopsServers = stopsServers;
         }
+
+        /** Returns true for the faults that leave every server running and connected, so that only a health check finds them. */
+        boolean isSilent() {
+            return compareTo(FINAL_REJECT) >= 0;
+        }
     }
 
     /** The longest one causes outages that must be notified. */
-    private static final List<Integer> SECONDS = List.of(1, 5, 20, 45, 110);
+    private static final List<Integer> SECONDS = List.of(1, 5, 20, 45, 130);
 
     private static final List<Integer> OFFSET_MINUTES = List.of(-1440, -60, -2, 2, 60, 1440);
 
@@ -43,7 +54,7 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
         for (Kind kind : shuffled(List.of(Kind.values()), random)) {
             List<String> hosts = shuffled(kind.stopsServers ? stoppable : Site.HOSTS, random);
             if (hosts.size() >= kind.hostCount) {
-                int seconds = kind == Kind.POWER_ALL
+                int seconds = kind == Kind.POWER_ALL || kind.isSilent()
                         ? SECONDS.getLast()
                         : shuffled(SECONDS, random).getFirst();
                 Duration offset =

@@ -1,6 +1,7 @@
 package io.kvorum.e2e.site;
 
 import io.kvorum.e2e.fixture.Await;
+import io.kvorum.e2e.fixture.HostFault;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.LoopDisk;
 import java.time.Duration;
@@ -18,6 +19,9 @@ record FaultInjector(Lab lab, Site site, ServerClocks clocks) {
             case PARTIAL_PARTITION -> lab.cut(host, fault.hosts().getLast());
             case FULL_DISK -> disk(host).fill();
             case CLOCK_JUMP -> clocks.setOffset(host, fault.clockOffset());
+            case FINAL_REJECT, INPUT_DROP, WRONG_MTU, NO_NFT_EXPRESSIONS ->
+                HostFault.valueOf(fault.kind().name()).begin(lab, host);
+            case FILLING_DISK -> disk(host).fillExceptPercent(8);
         }
     }
 
@@ -33,7 +37,9 @@ record FaultInjector(Lab lab, Site site, ServerClocks clocks) {
                 site.cluster().startAgain(host);
             }
             case DISCONNECT, PARTITION, PARTIAL_PARTITION -> lab.heal(host);
-            case FULL_DISK -> disk(host).free();
+            case FULL_DISK, FILLING_DISK -> disk(host).free();
+            case FINAL_REJECT, INPUT_DROP, WRONG_MTU, NO_NFT_EXPRESSIONS ->
+                HostFault.valueOf(fault.kind().name()).end(lab, host);
             case CLOCK_JUMP -> clocks.setOffset(host, Duration.ZERO);
         }
     }

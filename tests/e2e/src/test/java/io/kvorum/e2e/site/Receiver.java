@@ -70,6 +70,14 @@ public final class Receiver implements AutoCloseable {
         return false;
     }
 
+    /** Returns true if the last notification before the instant had open problems. */
+    boolean hadProblemAt(Instant instant) {
+        return notifications().reversed().stream()
+                .filter(each -> each.received().isBefore(instant))
+                .limit(1)
+                .anyMatch(each -> !each.problems().isEmpty());
+    }
+
     boolean knowsOfSiteOutageAfter(Instant instant) {
         return notifications.stream()
                 .anyMatch(

@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Applies seeded random faults to a site, one at a time; {@code ./dev soak} runs it. The first round has every kind of fault. Later
- * rounds never stop one of the servers, so that its leaks accumulate.
+ * rounds never stop one of the servers, so that its leaks accumulate. With {@code --quiet}, it applies no fault and expects no alarm.
  */
 class SiteSoak {
     private static final Duration LENGTH = Duration.ofMinutes(Integer.getInteger("site.minutes", 60));
@@ -29,6 +30,8 @@ class SiteSoak {
     private static final Pattern ONLY = Pattern.compile(System.getProperty("site.only", ""), Pattern.CASE_INSENSITIVE);
     private static final boolean IS_HARDENED =
             Boolean.getBoolean("site.hardened") || (Boolean.getBoolean("site.alternate") && SEED % 2 == 1);
+    private static final boolean IS_QUIET = Boolean.getBoolean("site.quiet");
+    private static final boolean IS_BUSY = Boolean.getBoolean("site.busy");
     private static final Duration NOTIFIABLE = Duration.ofSeconds(90);
     private static final Duration NOTIFICATION_LIMIT = Duration.ofMinutes(2);
     private static final Duration STABLE = Duration.ofSeconds(10);
@@ -65,10 +68,14 @@ class SiteSoak {
             site.awaitComplete();
             // The fixture does not sync the image archives that it copies.
             Site.HOSTS.forEach(host -> site.run(host, "sync -f /var/lib/rancher"));
-            forEachFault(fault -> apply(fault, injector, receiver));
+            if (IS_QUIET) {
+                expectNoAlarm(receiver);
+            } else {
+                forEachFault(fault -> apply(fault, injector, receiver));
+            }
         }
         usage.growth().forEach(this::report);
-        if (!usage.hasEnoughSamples()) {
+        if (!IS_QUIET && !usage.hasEnoughSamples()) {
             Consumer<String> output = LENGTH.toHours() > 0 ? this::report : System.out::println;
             output.accept("no server ran long enough to check the growth of its resource usage");
         }
@@ -79,6 +86,43 @@ class SiteSoak {
         if (IS_HARDENED) {
             hardened.checkBackups();
         }
+    }
+
+    private void expectNoAlarm(Receiver receiver) {
+        awaitHealthy();
+        Instant start = clock.instant();
+        Instant end = start.plus(LENGTH);
+        for (int i = 0; IS_BUSY && i < Runtime.getRuntime().availableProcessors(); i++) {
+            Thread.ofPlatform().daemon().start(() -> {
+                while (clock.instant().isBefore(end)) {
+                    Thread.onSpinWait();
+                }
+            });
+        }
+        try (var observer = new HealthObserver(lab, List.of())) {
+            Site.pause(LENGTH);
+            List<HealthObserver.Sample> alarms = observer.samples().stream()
+                    .filter(sample -> !sample.isHealthy())
+                    .toList();
+            alarms.forEach(alarm -> System.out.println("   " + alarm));
+            System.out.printf(
+                    "%d of %d statuses were not healthy%n",
+                    alarms.size(), observer.samples().size());
+            assertThat(observer.samples()).isNotEmpty();
+            alarms.stream().findFirst().ifPresent(alarm -> report("false alarm: " + alarm));
+        }
+        receiver.notifications().stream()
+                .filter(each -> each.received().isAfter(start) && each.reportsFailure())
+                .findFirst()
+                .ifPresent(alarm -> report("false alarm: " + alarm));
+    }
+
+    private void awaitHealthy() {
+        Await.until(
+                "a healthy status",
+                Site.LIMIT,
+                () -> site.cluster().command("h1", "k3s", "status").exitCode() == 0,
+                () -> site.cluster().command("h1", "k3s", "status").out());
     }
 
     private static boolean isSelected(Fault.Kind kind) {
@@ -103,14 +147,23 @@ class SiteSoak {
     private void apply(Fault fault, FaultInjector injector, Receiver receiver) {
         Instant start = clock.instant();
         System.out.printf("== %s fault %d: %s; the virtual IP is on %s%n", start, ++faults, fault, site.holders());
-        try (var client = new Client(site.virtualIp(), Duration.ofSeconds(1), Duration.ofSeconds(3))) {
+        try (var client = new Client(site.virtualIp(), Duration.ofSeconds(1), Duration.ofSeconds(3));
+                var observer = new HealthObserver(lab, site.pods("traefik"))) {
+            Instant repaired;
             try {
                 injector.begin(fault);
                 Site.pause(fault.length());
             } finally {
+                repaired = clock.instant();
                 injector.end(fault);
             }
             awaitRecovery(client);
+            checkStatus(
+                    new FalseGreenRule(fault, repaired, observer.samples(), receiver),
+                    observer.insideOutages(repaired),
+                    client,
+                    start);
+            awaitHealthy();
             checkNotifications(client, start, receiver);
             if (fault.kind() == Fault.Kind.POWER_ALL) {
                 Await.until(
@@ -153,6 +206,26 @@ class SiteSoak {
                 site.cluster().startAgain(host);
             }
         }
+    }
+
+    private void checkStatus(FalseGreenRule rule, List<Outage> inside, Client client, Instant start) {
+        inside.stream()
+                .max(Comparator.comparing(Outage::length))
+                .ifPresent(longest ->
+                        System.out.printf("   inside: longest of %d outages at %s%n", inside.size(), longest));
+        Optional<HealthObserver.Sample> first =
+                rule.samples().stream().filter(sample -> !sample.isHealthy()).findFirst();
+        first.ifPresent(sample -> System.out.printf(
+                "   not healthy after %d s: %s%n",
+                Duration.between(start, sample.end()).toSeconds(), sample));
+        Stream.concat(
+                        inside.stream(),
+                        Stream.of(Target.values()).flatMap(target -> client.outages(target, start).stream()))
+                .flatMap(outage -> rule.violation(outage).stream())
+                .findFirst()
+                .or(() -> Optional.of("false green: the status stayed healthy")
+                        .filter(_ -> rule.fault().kind().isSilent() && first.isEmpty()))
+                .ifPresent(this::report);
     }
 
     private void checkNotifications(Client client, Instant start, Receiver receiver) {
