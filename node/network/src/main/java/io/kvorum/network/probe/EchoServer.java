@@ -7,6 +7,8 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.time.Duration;
 
 /** Responds to the probes of this node and others with a datagram of the same size. Thread-safe. */
@@ -21,6 +23,9 @@ final class EchoServer implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(2);
 
     private final DatagramChannel channel;
+    /** An interrupt would close a channel that blocks by itself. */
+    private final Selector selector;
+
     private final ByteBuffer datagram = ByteBuffer.allocate(MAX_BYTES);
     private final BackgroundTask task = BackgroundTask.named("network-probe-echo")
             .every(PAUSE)
@@ -32,7 +37,9 @@ final class EchoServer implements AutoCloseable {
     EchoServer(DatagramChannel channel, InetSocketAddress address) throws IOException {
         this.channel = channel;
         try {
-            channel.bind(address);
+            channel.bind(address).configureBlocking(false);
+            this.selector = Selector.open();
+            channel.register(selector, SelectionKey.OP_READ);
         } catch (IOException failure) {
             channel.close();
             throw failure;
@@ -41,9 +48,10 @@ final class EchoServer implements AutoCloseable {
     }
 
     private void respond() throws IOException {
-        datagram.clear();
-        SocketAddress client = task.idle(() -> channel.receive(datagram));
-        if (datagram.flip().hasRemaining() && datagram.get(0) == REQUEST) {
+        task.progressed();
+        var _ = task.idle(() -> selector.select(_ -> {}));
+        SocketAddress client = channel.receive(datagram.clear());
+        if (client != null && datagram.flip().hasRemaining() && datagram.get(0) == REQUEST) {
             channel.send(datagram.put(0, RESPONSE), client);
         }
     }
@@ -51,8 +59,8 @@ final class EchoServer implements AutoCloseable {
     @Override
     public void close() {
         task.cancel();
-        try {
-            channel.close();
+        try (channel) {
+            selector.close();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

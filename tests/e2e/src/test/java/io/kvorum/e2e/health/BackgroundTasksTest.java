@@ -100,7 +100,7 @@ class BackgroundTasksTest {
         assertThat(raw("/api/v1/nodes/h1/proxy/metrics")).contains(series("failed"));
         assertThat(raw("/api/v1/nodes/h2/proxy/metrics")).contains(series("hung"));
         assertThat(k3s(SERVER, "doctor").out())
-                .containsPattern("ERROR +tasks +.* on h1 is broken: " + RELIST + ": failed");
+                .containsPattern("ERROR +tasks +.* server h1 is broken: " + RELIST + ": failed");
         assertThat(k3s(AGENT, "doctor").out())
                 .containsPattern("ERROR +tasks +.* on h2 is broken: " + RELIST + ": hung")
                 .contains("systemctl restart k3s-agent");
