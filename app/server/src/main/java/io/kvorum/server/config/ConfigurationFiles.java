@@ -35,6 +35,12 @@ public final class ConfigurationFiles {
         return new Content(merged.values, List.copyOf(merged.unknownKeys));
     }
 
+    /** Returns true if the first file can be read only once, as with {@code --config <(command)}. */
+    boolean isPipe(Optional<String> named) {
+        Path first = named.map(Path::of).orElse(defaultFile);
+        return Files.exists(first) && !Files.isRegularFile(first);
+    }
+
     private static List<Path> inOrder(Path first, List<String> problems) {
         List<Path> files = new ArrayList<>();
         if (Files.exists(first)) {

@@ -2,6 +2,8 @@ package io.kvorum.server.config;
 
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,7 @@ public final class LoadedFiles {
     private final OptionTable table;
     private final Optional<String> named;
     private final ConfigurationFiles.Content loaded;
+    private final boolean wasPipe;
 
     LoadedFiles(
             ConfigurationFiles files, OptionTable table, Optional<String> named, ConfigurationFiles.Content loaded) {
@@ -22,6 +25,7 @@ public final class LoadedFiles {
         this.table = table;
         this.named = named;
         this.loaded = loaded;
+        this.wasPipe = files.isPipe(named);
     }
 
     /** Reads the files again. The problems name keys, but no values, which may be secret. */
@@ -32,6 +36,16 @@ public final class LoadedFiles {
                     ProblemKind.CONFIGURATION_KEY_UNKNOWN,
                     "the configuration has unknown keys, which have no effect: "
                             + String.join(", ", loaded.unknownKeys())));
+        }
+        if (wasPipe || files.isPipe(named)) {
+            return problems;
+        }
+        if (named.filter(file -> Files.notExists(Path.of(file))).isPresent()) {
+            // Only advice, because a start script may write a temporary file for each start.
+            problems.add(new NodeProblem(
+                    ProblemKind.RESTART_PENDING,
+                    "the configuration file %s no longer exists, and the next start needs it".formatted(named.get())));
+            return problems;
         }
         List<String> errors = new ArrayList<>();
         Map<String, List<String>> present =

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -110,12 +111,34 @@ class ConfigurationFilesTest {
         assertThat(loaded.check()).extracting(NodeProblem::severity).containsExactly(HealthProblem.Severity.WARNING);
     }
 
+    @Test
+    void namedFileThatWasRemovedAfterTheStartIsAdvice() throws IOException {
+        write("temporary.yaml", "token: secret\n");
+        LoadedFiles loaded = settings("--config", directory + "/temporary.yaml").loadedFiles();
+        Files.delete(directory.resolve("temporary.yaml"));
+
+        assertThat(loaded.check()).extracting(NodeProblem::severity).containsExactly(HealthProblem.Severity.ADVICE);
+    }
+
+    @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void pipeIsNotReadAgain() throws IOException, InterruptedException {
+        String pipe = directory + "/pipe";
+        new ProcessBuilder("mkfifo", pipe).start().waitFor();
+        new ProcessBuilder("sh", "-c", "echo 'token: secret' >$0", pipe).start();
+
+        assertThat(settings("--config", pipe).loadedFiles().check()).isEmpty();
+    }
+
     private void write(String name, String text) throws IOException {
         Files.writeString(directory.resolve(name), text);
     }
 
-    private Settings settings() {
+    private Settings settings(String... arguments) {
         return Settings.merge(
-                OptionTable.server(), List.of(), Map.of(), new ConfigurationFiles(directory.resolve("config.yaml")));
+                OptionTable.server(),
+                List.of(arguments),
+                Map.of(),
+                new ConfigurationFiles(directory.resolve("config.yaml")));
     }
 }
