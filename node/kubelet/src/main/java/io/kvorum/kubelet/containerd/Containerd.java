@@ -203,7 +203,8 @@ public final class Containerd implements AutoCloseable {
             String wanted = template.render(settings, programs::alternativeRuntime);
             pathArguments = pathArguments(wanted);
             AlternativeRuntimes.require(settings.defaults().runtime(), wanted);
-            settings.defaults().requireSnapshotter(wanted, settings.paths().containerdRoot());
+            SnapshotterTrial.require(
+                    settings.defaults(), wanted, settings.paths().containerdRoot());
             boolean unchanged = textOf(file).equals(wanted);
             if (!unchanged) {
                 AtomicFile.write(file, wanted, "rw-------"); // may contain registry credentials

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.containerd;
 
+import io.kvorum.files.Directories;
 import io.kvorum.model.linux.Libc;
 import io.kvorum.process.Command;
 import io.kvorum.process.CommandFailed;
@@ -8,10 +9,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,10 +20,45 @@ public final class SnapshotterTrial {
     private static final int ENODEV = 19;
     private static final int EINVAL = 22;
     private static final int MNT_DETACH = 2;
+    /** The snapshotters of every containerd. K3s's additional ones work only as proxy plugins. */
+    private static final List<String> STANDARD = List.of("overlayfs", "native", "blockfile", "erofs");
+
+    /** Snapshotters that require the file system of the same name. */
+    private static final List<String> FILE_SYSTEMS = List.of("btrfs", "zfs");
+
     /** The plugins that a build of containerd may omit. */
     private static final List<String> OPTIONAL = List.of("btrfs", "zfs", "devmapper", "aufs");
 
     private SnapshotterTrial() {}
+
+    /**
+     * Checks that containerd can use the snapshotter. Without it, containerd would run no pods and report that only in its own log.
+     *
+     * @param configuration containerd's configuration
+     * @param root containerd's data directory
+     * @throws ContainerdUnavailable if containerd lacks the snapshotter, or the snapshotter cannot work in that directory
+     */
+    static void require(ContainerDefaults defaults, String configuration, Path root) throws IOException {
+        String snapshotter = defaults.snapshotter();
+        if (!STANDARD.contains(snapshotter)
+                && !OPTIONAL.contains(snapshotter)
+                && !defaults.isProxyPlugin(configuration)) {
+            throw new ContainerdUnavailable(
+                    ("the snapshotter %s is not built into this containerd; add it to proxy_plugins in "
+                                    + "config.toml.tmpl, or remove --snapshotter")
+                            .formatted(snapshotter));
+        }
+        if (FILE_SYSTEMS.contains(snapshotter)) {
+            Path own = root.resolve("io.containerd.snapshotter.v1." + snapshotter);
+            String found = Files.getFileStore(Files.exists(own) ? own : root).type();
+            if (!found.equals(snapshotter)) {
+                throw new ContainerdUnavailable(
+                        ("the snapshotter %1$s needs a %1$s file system at %2$s, which is on %3$s; mount one there, or "
+                                        + "remove --snapshotter")
+                                .formatted(snapshotter, own, found));
+            }
+        }
+    }
 
     /**
      * Returns the reason why no container can start, with the remedy.
@@ -82,10 +116,6 @@ public final class SnapshotterTrial {
             return;
         }
         Libc.UMOUNT2.call(scratch.resolve("merged").toString(), MNT_DETACH);
-        try (Stream<Path> files = Files.walk(scratch)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        Directories.delete(scratch);
     }
 }
