@@ -70,6 +70,11 @@ public record IpNetwork(BigInteger address, int prefix, int bits) {
         return new IpNetwork(first().add(BigInteger.valueOf(number)), bits, bits).addressText();
     }
 
+    /** Returns the offset of the broadcast address. Large IPv6 networks count as having 32 host bits. */
+    public long lastOffset() {
+        return (1L << Math.min(bits - prefix, Integer.SIZE)) - 1;
+    }
+
     /** Returns the offset of an address in the network, the inverse of {@link #addressAt}. Large offsets saturate. */
     public long offset(IpNetwork member) {
         return member.address.subtract(first()).min(MOST).longValue();

@@ -7,6 +7,7 @@ import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.health.NodeMonitor.Schedule;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
+import io.kvorum.network.BridgeNetwork;
 import io.kvorum.network.LocalPods;
 import io.kvorum.network.dns.ClusterDns;
 import io.kvorum.network.dns.DnsConfig;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 
 /** The health checks of the pod network. One owner starts and closes it; any thread may read its results. */
 final class NetworkChecks implements AutoCloseable {
-    private static final Path POD_ADDRESSES = Path.of("/var/lib/cni/networks/cbr0");
+    private static final Path POD_ADDRESSES = Path.of("/var/lib/cni", BridgeNetwork.RESERVATIONS);
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
     private final KubeletConfig config;
@@ -127,7 +128,7 @@ final class NetworkChecks implements AutoCloseable {
                     .filter(name -> name.matches(".*\\.(conf|conflist|json)"))
                     .sorted()
                     .limit(1)
-                    .filter(name -> !name.equals("10-kvorum.conflist"))
+                    .filter(name -> !name.equals(BridgeNetwork.CONFIGURATION_FILE))
                     .map(name -> new NodeProblem(
                             ProblemKind.CNI_CONFIGURATION_FOREIGN,
                             "pods use the CNI configuration %s, and only the built-in network is tested"

@@ -63,7 +63,7 @@ final class PodBridge implements AutoCloseable {
     /** After a reboot without a reachable server, static pods use the previous pod CIDRs. Returns false if there are none. */
     boolean restore() {
         try {
-            String previous = Files.readString(config.paths().cniConfig().resolve("10-kvorum.conflist"));
+            String previous = Files.readString(config.paths().cniConfig().resolve(BridgeNetwork.CONFIGURATION_FILE));
             return write(
                     inOwnFamilies(SUBNET.matcher(previous).results().map(range -> IpNetwork.parse(range.group(1)))));
         } catch (NoSuchFileException first) {

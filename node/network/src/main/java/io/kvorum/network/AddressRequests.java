@@ -104,7 +104,7 @@ public final class AddressRequests {
     private Optional<String> spareAddress(LocalPods view, IpNetwork cidr) {
         Set<String> taken = new HashSet<>(view.vacantAddresses());
         taken.addAll(view.addresses());
-        long broadcast = (1L << Math.min(cidr.bits() - cidr.prefix(), Integer.SIZE)) - 1;
+        long broadcast = cidr.lastOffset();
         while (++examinedSpares < broadcast - 1) {
             String address = cidr.addressAt(broadcast - examinedSpares);
             if (!taken.contains(address)) {

@@ -14,6 +14,11 @@ import org.slf4j.LoggerFactory;
 
 /** Writes the node's CNI configuration: a bridge with the node's pod CIDR, host ports and bandwidth limits. Not thread-safe. */
 public final class BridgeNetwork {
+    public static final String CONFIGURATION_FILE = "10-kvorum.conflist";
+
+    /** The directory below {@code /var/lib/cni} in which the host-local plugin has one file per reserved address. */
+    public static final String RESERVATIONS = "networks/cbr0";
+
     private static final Logger LOG = LoggerFactory.getLogger(BridgeNetwork.class);
 
     private final Path cniDirectory;
@@ -44,6 +49,11 @@ public final class BridgeNetwork {
         return Files.exists(Path.of("/proc/sys/net/ipv4/conf/cni0"));
     }
 
+    /** Returns the content of the file that reserves an address for a sandbox. */
+    public static String reservation(String sandboxId) {
+        return sandboxId + "\r\neth0";
+    }
+
     /** Returns the name of the IPAM plugin. A full disk or a mount with noexec must not keep pods from starting. */
     private String installIpam() {
         Path file = plugins.resolve(AddressRequests.PLUGIN);
@@ -59,7 +69,7 @@ public final class BridgeNetwork {
     }
 
     private void writeConfiguration(List<String> podCidrs, String ipam) {
-        Path file = cniDirectory.resolve("10-kvorum.conflist");
+        Path file = cniDirectory.resolve(CONFIGURATION_FILE);
         String wanted = configuration(podCidrs, ipam, mtuBytes, Files.isExecutable(plugins.resolve("bandwidth")));
         try {
             Files.createDirectories(cniDirectory);

@@ -1,6 +1,7 @@
 package io.kvorum.kubelet.containerd;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.network.BridgeNetwork;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ final class CniStateCleanup {
 
     /** Frees the addresses of this node's pods. Call only when no pod is running, as after a reboot. */
     void freeAddresses() {
-        remove("networks/cbr0", file -> file.getFileName().toString().matches(ADDRESS));
+        remove(BridgeNetwork.RESERVATIONS, file -> file.getFileName().toString().matches(ADDRESS));
     }
 
     /** Restores the reservation of a sandbox's address. Without it, the host-local plugin gives the address to a second pod. */
@@ -50,8 +51,8 @@ final class CniStateCleanup {
         if (!address.matches(ADDRESS)) {
             return;
         }
-        Path file = directory.resolve("networks/cbr0").resolve(address);
-        String owner = sandboxId + "\r\neth0";
+        Path file = directory.resolve(BridgeNetwork.RESERVATIONS).resolve(address);
+        String owner = BridgeNetwork.reservation(sandboxId);
         if (Files.notExists(file)
                 || !Files.readString(file, StandardCharsets.ISO_8859_1).equals(owner)) {
             AtomicFile.write(file, owner, "rw-------");

@@ -15,7 +15,6 @@ import io.kvorum.network.LocalPods;
 import io.kvorum.network.PodForwarding;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -95,6 +94,9 @@ public final class NetworkProbe implements AutoCloseable {
         Optional<ProbeEndpoint> attached;
         try {
             attached = attach();
+        } catch (ProbeAddress.NoneFree full) {
+            streak.record(Optional.of(full.problem()), begun, System.nanoTime());
+            return;
         } catch (IOException | EnvironmentFailed failure) {
             var problem = new NodeProblem(
                     ProblemKind.POD_NETWORK_SETUP_FAILED,
@@ -167,15 +169,7 @@ public final class NetworkProbe implements AutoCloseable {
         }
         List<String> ofPods = Stream.concat(pods.addresses().stream(), pods.vacantAddresses().stream())
                 .toList();
-        for (Iterator<String> free =
-                        ProbeAddress.candidates(podCidr, ofPods::contains).iterator();
-                free.hasNext(); ) {
-            String address = free.next();
-            if (addresses.reserve(address)) {
-                return Optional.of(address);
-            }
-        }
-        throw new IOException("the pod CIDR %s has no free address".formatted(podCidr));
+        return Optional.of(addresses.reserveAny(podCidr, ofPods::contains));
     }
 
     private Optional<Node> ownNode() {

@@ -4,12 +4,16 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
+import io.kvorum.model.health.HealthProblem.Severity;
+import io.kvorum.model.health.NodeProblem;
+import io.kvorum.model.health.ProblemKind;
+import io.kvorum.network.BridgeNetwork;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -23,7 +27,7 @@ record ProbeAddress(Path reservations) {
     /** The value is the address and the node's release. After a rollback, the annotation remains, but nothing responds. */
     static final String ANNOTATION = "kvorum.io/network-probe";
 
-    private static final String OWNER = "kvorum-probe\r\neth0";
+    private static final String OWNER = BridgeNetwork.reservation("kvorum-probe");
     private static final int MAX_CANDIDATES = 256;
 
     static String annotation(String address, String version) {
@@ -47,24 +51,52 @@ record ProbeAddress(Path reservations) {
 
     /** Searches downwards from the end of the range, which host-local uses last. */
     static Stream<String> candidates(IpNetwork podCidr, Predicate<String> isOfPod) {
-        long broadcast = (1L << Math.min(podCidr.bits() - podCidr.prefix(), Integer.SIZE)) - 1;
-        return LongStream.iterate(broadcast - 1, number -> number > 1, number -> number - 1)
+
+        return LongStream.iterate(podCidr.lastOffset() - 1, number -> number > 1, number -> number - 1)
                 .limit(MAX_CANDIDATES)
                 .mapToObj(podCidr::addressAt)
                 .filter(isOfPod.negate());
+    }
+
+    /** @throws NoneFree if pods have all addresses */
+    String reserveAny(IpNetwork podCidr, Predicate<String> isOfPod) throws IOException {
+        for (String address : candidates(podCidr, isOfPod).toList()) {
+            if (reserve(address)) {
+                return address;
+            }
+        }
+        throw new NoneFree(podCidr);
     }
 
     /** Returns false if a pod has the address. */
     boolean reserve(String address) throws IOException {
         Path file = reservations.resolve(address);
         if (Files.notExists(file)) {
+            // The link appears with its content. An empty file would hold the address for nobody.
+            Path prepared = Files.createDirectories(reservations).resolve(".kvorum-probe");
+            Files.deleteIfExists(prepared);
             try {
-                Files.writeString(
-                        Files.createDirectories(reservations).resolve(address), OWNER, StandardOpenOption.CREATE_NEW);
+                Files.createLink(file, Files.writeString(prepared, OWNER));
             } catch (FileAlreadyExistsException _) {
                 return false;
+            } finally {
+                Files.deleteIfExists(prepared);
             }
         }
         return Files.readString(file, StandardCharsets.ISO_8859_1).equals(OWNER);
+    }
+
+    /** The pod CIDR is full. That is only advice, because the running pods work, and a workload that lacks pods is reported itself. */
+    static final class NoneFree extends IOException {
+        private static final long serialVersionUID = 1;
+
+        NoneFree(IpNetwork podCidr) {
+            super("the pod CIDR %s has no free address for new pods or for the network probe".formatted(podCidr));
+        }
+
+        NodeProblem problem() {
+            return new NodeProblem(
+                    ProblemKind.POD_NETWORK_SETUP_FAILED, Severity.ADVICE, String.valueOf(getMessage()), List.of());
+        }
     }
 }

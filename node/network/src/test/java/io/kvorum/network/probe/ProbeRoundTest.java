@@ -1,8 +1,10 @@
 package io.kvorum.network.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.model.IpNetwork;
+import io.kvorum.model.health.HealthProblem.Severity;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
 import java.io.IOException;
@@ -113,6 +115,23 @@ class ProbeRoundTest implements Requests {
         assertThat(addresses.reserve("10.42.0.253")).isFalse();
         assertThat(List.of(addresses.reserve("10.42.0.252"), addresses.reserve("10.42.0.252")))
                 .containsOnly(true);
+    }
+
+    @Test
+    void fullPodCidrIsAdvice(@TempDir Path directory) {
+        assertThatThrownBy(() -> new ProbeAddress(directory).reserveAny(IpNetwork.parse("10.42.0.0/29"), _ -> true))
+                .isInstanceOfSatisfying(
+                        ProbeAddress.NoneFree.class,
+                        full -> assertThat(full.problem().severity()).isEqualTo(Severity.ADVICE));
+    }
+
+    @Test
+    void reservationAfterACrashDuringAnEarlierOneLeavesOnlyItsOwnFile(@TempDir Path directory) throws IOException {
+        Files.createFile(directory.resolve(".kvorum-probe"));
+
+        assertThat(new ProbeAddress(directory).reserveAny(IpNetwork.parse("10.42.0.0/24"), _ -> false))
+                .isEqualTo("10.42.0.254");
+        assertThat(directory.toFile().list()).containsExactly("10.42.0.254");
     }
 
     private Optional<NodeProblem> run() {
