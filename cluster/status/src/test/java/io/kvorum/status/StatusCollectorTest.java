@@ -3,8 +3,6 @@ package io.kvorum.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.model.health.HealthProblem;
-import io.kvorum.model.health.HealthProblem.Severity;
-import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.task.TaskHealth;
 import io.kvorum.model.task.TaskHealth.State;
@@ -13,64 +11,21 @@ import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.status.ClusterStatus.Health;
 import io.kvorum.status.ClusterStatus.Quorum;
 import io.kvorum.status.ClusterStatus.RestoreTest;
-import io.kvorum.status.ClusterStatus.Snapshots;
 import io.kvorum.status.DatastoreProbe.Member;
 import io.kvorum.status.DatastoreProbe.Replica;
 import io.kvorum.status.DatastoreProbe.Usage;
-import io.kvorum.status.node.NodeProblemJson;
-import io.kvorum.status.workload.FakeObjects;
-import io.kvorum.status.workload.WorkloadObjects;
 import java.net.ConnectException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
-final class StatusCollectorTest {
-    private static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
-    private static final ServerReport.Host NO_HOST = new ServerReport.Host(List.of(), Map.of(), Map.of(), null);
-    private static final Certificate VALID = new Certificate("client.crt", NOW.plus(Duration.ofDays(200)));
-
-    /** The responses by address. A missing address is unreachable. */
-    private final Map<String, Optional<ServerReport>> peers = new HashMap<>(
-            Map.of("10.0.0.2", Optional.of(report("b", 5000)), "10.0.0.3", Optional.of(report("c", 5000))));
-
-    private final List<Member> members = new ArrayList<>(List.of(
-            new Member("a", "10.0.0.1", true, false, true),
-            new Member("b", "10.0.0.2", false, false, false),
-            new Member("c", "10.0.0.3", false, false, false)));
-    private final List<NodeState> nodes = new ArrayList<>(List.of(
-            new NodeState("b", "10.0.0.2", true, "", List.of("control-plane"), "v0", null, List.of(), List.of())));
-    private ServerReport self = new ServerReport(
-            "a",
-            "v1",
-            new Replica(true, true, 5000L, 10L, null),
-            SnapshotState.NONE,
-            VALID,
-            List.of(),
-            new TreeMap<>(),
-            List.of(),
-            NO_HOST);
-    private final FakeObjects objects = new FakeObjects();
-    private Callable<WorkloadObjects> workloads = WorkloadObjects.reader(objects);
-    private Usage usage = new Usage(10L, 100L, List.of());
-    private List<HealthProblem> addonProblems = List.of();
-    private Callable<List<HealthProblem>> addons = () -> addonProblems;
-    private List<Acknowledgement> acknowledgements = List.of();
-    private boolean isReplicated = true;
-    private @Nullable String outage;
-
+final class StatusCollectorTest extends ThreeServerFixture {
     @Test
     void threeServersTolerateOneFailure() {
         ClusterStatus status = collect();
@@ -411,209 +366,5 @@ final class StatusCollectorTest {
         assertThat(List.of(value.get(), value.get())).containsExactly(1L, 1L);
         nanos.set(10);
         assertThat(value.get()).isEqualTo(2);
-    }
-
-    @Test
-    void deadServerIsOneProblemWithItsConsequences() {
-        peers.remove("10.0.0.3");
-        nodes.add(new NodeState("c", "10.0.0.3", false, "", List.of(), "v1", null, List.of(), List.of()));
-        self = withHost(
-                self,
-                List.of(new NodeProblem(ProblemKind.POD_NODES_UNREACHABLE, Severity.CRITICAL, "", List.of("c"))),
-                Map.of(),
-                NOW);
-
-        assertThat(collect().problems())
-                .containsExactly(
-                        "Server c (10.0.0.3) is unreachable. Its node is not ready. Writes stop if another server fails.");
-    }
-
-    @Test
-    void twoVotersAreAProblemAndFourAreAdvice() {
-        members.add(new Member("d", "10.0.0.4", false, false, false));
-        peers.put("10.0.0.4", Optional.of(report("d", 5000)));
-        assertThat(collect().health()).isEqualTo(Health.HEALTHY);
-        assertThat(collect().advice()).extracting(HealthProblem::id).containsExactly("EvenServerCount");
-
-        members.subList(2, 4).clear();
-        assertThat(collect().problems())
-                .containsExactly("The cluster has two voting servers, so writes stop if either fails.");
-    }
-
-    @Test
-    void serverWhoseClockDiffersFromTheMajorityIsNamedInsteadOfTheAgentsThatUseIt() {
-        self = withHost(self, List.of(), Map.of(), NOW);
-        peers.put("10.0.0.2", Optional.of(withHost(report("b", 5000), List.of(), Map.of(), NOW.minusSeconds(90))));
-        peers.put("10.0.0.3", Optional.of(withHost(report("c", 5000), List.of(), Map.of(), NOW.minusSeconds(90))));
-        nodes.add(agent("till", "v1", new NodeProblem(ProblemKind.CLOCK_SKEW, "the clock is behind").warningIf(true)));
-
-        assertThat(collect().problems()).containsExactly("The clock of a is 90 s ahead of that of c.");
-    }
-
-    @Test
-    void flagThatDiffersBetweenServersIsAProblem() {
-        self = withHost(self, List.of(), Map.of("virtual-ip", ""), NOW);
-        peers.put(
-                "10.0.0.2",
-                Optional.of(withHost(report("b", 5000), List.of(), Map.of("virtual-ip", "10.0.0.100"), NOW)));
-        peers.put(
-                "10.0.0.3",
-                Optional.of(withHost(report("c", 5000), List.of(), Map.of("virtual-ip", "10.0.0.100"), NOW)));
-
-        assertThat(collect().problems())
-                .containsExactly(
-                        "The servers' settings differ: --virtual-ip is not set on a, but \"10.0.0.100\" on b, c.");
-    }
-
-    @Test
-    void agentReportsOnlyNodeProblemsAndOnlyAboutItself() {
-        nodes.add(agent(
-                "till",
-                "v1",
-                new NodeProblem(ProblemKind.QUORUM_LOST, "forged"),
-                new NodeProblem(ProblemKind.DISK_SPACE_LOW, Severity.CRITICAL, "h1 is full", List.of())));
-
-        assertThat(collect().problemDetails())
-                .containsExactly(ProblemKind.DISK_SPACE_LOW.of("till", "On node till, h1 is full."));
-    }
-
-    @Test
-    void annotationThatRemainsAfterARollbackIsIgnored() {
-        nodes.add(agent("till", "v2", new NodeProblem(ProblemKind.DISK_SPACE_LOW, "full")));
-
-        assertThat(collect().health()).isEqualTo(Health.HEALTHY);
-    }
-
-    @Test
-    void checkOfAFeatureThatFailsIsAProblem() {
-        addons = () -> {
-            throw new ConnectException();
-        };
-
-        assertThat(collect().problems()).containsExactly("The server failed to check the add-ons.");
-    }
-
-    @Test
-    void acknowledgedProblemDoesNotAffectTheHealthUntilItExpiresOrBecomesMoreSevere() {
-        peers.remove("10.0.0.3");
-        acknowledgements = List.of(new Acknowledgement("ServerUnreachable/c", Severity.WARNING, NOW.plusSeconds(1)));
-        assertThat(collect().health()).isEqualTo(Health.HEALTHY);
-        assertThat(collect().acknowledged()).extracting(HealthProblem::id).containsExactly("ServerUnreachable/c");
-
-        acknowledgements = List.of(
-                new Acknowledgement("ServerUnreachable/c", Severity.WARNING, NOW),
-                new Acknowledgement("ServerUnreachable/c", Severity.ADVICE, null));
-        assertThat(collect().health()).isEqualTo(Health.DEGRADED);
-    }
-
-    @Test
-    void failingWritesCannotBeAcknowledged() {
-        outage = "no quorum";
-        acknowledgements = List.of(new Acknowledgement("QuorumLost", Severity.CRITICAL, null));
-
-        assertThat(collect().health()).isEqualTo(Health.UNAVAILABLE);
-    }
-
-    private static NodeState agent(String name, String reportingVersion, NodeProblem... problems) {
-        var node = JsonMapper.shared().createObjectNode();
-        node.withObject("/metadata")
-                .put("name", name)
-                .putObject("annotations")
-                .put(NodeProblemJson.ANNOTATION, NodeProblemJson.annotation(reportingVersion, List.of(problems)));
-        node.withObject("/status/nodeInfo").put("kubeletVersion", "v1");
-        node.withArray("/status/conditions").addObject().put("type", "Ready").put("status", "True");
-        return NodeState.of(node);
-    }
-
-    private static ServerReport withHost(
-            ServerReport report, List<NodeProblem> problems, Map<String, String> flags, Instant time) {
-        return ServerReport.of(new ServerReport(
-                        report.name(),
-                        "v1",
-                        report.replica(),
-                        report.snapshots(),
-                        VALID,
-                        List.of(),
-                        new TreeMap<>(),
-                        List.of(),
-                        new ServerReport.Host(problems, flags, Map.of(), time))
-                .json());
-    }
-
-    private void tested(String name, String address, RestoreTest test) {
-        var snapshots = new SnapshotState(new Snapshots(NOW, null, test), false, false);
-        peers.put(address, Optional.of(report(name, new Replica(false, true, 5000L, 10L, null), snapshots)));
-    }
-
-    private static ServerReport report(String name, long appliedIndex) {
-        return report(name, new Replica(false, true, appliedIndex, 10L, null), SnapshotState.NONE);
-    }
-
-    private static ServerReport report(String name, Replica replica, SnapshotState snapshots) {
-        return new ServerReport(name, "v1", replica, snapshots, VALID, List.of(), new TreeMap<>(), List.of(), NO_HOST);
-    }
-
-    private static ServerReport withTasks(ServerReport report, List<TaskHealth> tasks) {
-        return new ServerReport(
-                report.name(),
-                "v1",
-                report.replica(),
-                report.snapshots(),
-                VALID,
-                ServerReport.unhealthy(tasks),
-                new TreeMap<>(),
-                List.of(),
-                NO_HOST);
-    }
-
-    private static TaskHealth task(State state) {
-        return new TaskHealth(
-                "example", "", state, Duration.ofSeconds(12), "a reason", Optional.empty(), Optional.empty(), false);
-    }
-
-    private ClusterStatus collect() {
-        StatusCollector.Peers network = address -> {
-            Optional<ServerReport> response = peers.get(address);
-            if (response == null) {
-                throw new ConnectException();
-            }
-            return response;
-        };
-        var listings = new StatusCollector.Listings(
-                () -> nodes, workloads, () -> acknowledgements, List.of(StatusSource.ofProblems("add-ons", addons)));
-        return new StatusCollector("shop", new FakeProbe(), () -> self, network, listings, InstantSource.fixed(NOW))
-                .collect();
-    }
-
-    private final class FakeProbe implements DatastoreProbe {
-        @Override
-        public boolean isReplicated() {
-            return isReplicated;
-        }
-
-        @Override
-        public Replica replica() {
-            return self.replica();
-        }
-
-        @Override
-        public List<Member> members(List<NodeState> known) {
-            return members;
-        }
-
-        @Override
-        public Usage usage() {
-            return usage;
-        }
-
-        @Override
-        public Optional<String> outage() {
-            return Optional.ofNullable(outage);
-        }
-
-        @Override
-        public String kind() {
-            return isReplicated ? "etcd" : "PostgreSQL";
-        }
     }
 }
