@@ -145,14 +145,14 @@ final class NodeAssessment {
 
     private static Stream<HealthProblem> skew(Observation.Server server, Observation.Server median) {
         Duration ahead = server.clockAhead().minus(median.clockAhead());
-        if (ahead.abs().compareTo(HostLimits.CLOCK_SKEW) <= 0) {
+        if (!HostLimits.isSkewed(ahead)) {
             return Stream.empty();
         }
         String message = "The clock of %s is %s that of %s."
                 .formatted(server.name(), HostLimits.describeSkew(ahead), median.name());
         return Stream.of(ProblemKind.CLOCK_SKEW
                 .of(server.name(), message)
-                .with(ahead.abs().compareTo(HostLimits.LARGE_CLOCK_SKEW) > 0 ? Severity.WARNING : Severity.ADVICE));
+                .with(HostLimits.isSkewLarge(ahead) ? Severity.WARNING : Severity.ADVICE));
     }
 
     /** Prefers a server's own report, because a server may have no Node. */

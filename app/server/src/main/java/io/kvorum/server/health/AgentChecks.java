@@ -35,11 +35,11 @@ public final class AgentChecks {
                 .read(Long.class);
         Duration ahead = ClockOffsets.ahead(sent, Instant.ofEpochMilli(millis), clock.instant())
                 .negated();
-        return ahead.abs().compareTo(HostLimits.CLOCK_SKEW) <= 0
+        return !HostLimits.isSkewed(ahead)
                 ? List.of()
                 : List.of(new NodeProblem(
                                 ProblemKind.CLOCK_SKEW,
                                 "the clock is %s that of a server".formatted(HostLimits.describeSkew(ahead)))
-                        .warningIf(ahead.abs().compareTo(HostLimits.LARGE_CLOCK_SKEW) > 0));
+                        .warningIf(HostLimits.isSkewLarge(ahead)));
     }
 }

@@ -6,7 +6,6 @@ import io.kvorum.server.config.ServerConfig;
 import io.kvorum.status.node.HostMeasurements;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 
 /** Creates the monitor of a node, with the checks that every host needs. Other components add their own. Stateless. */
 public final class NodeChecks {
@@ -22,14 +21,7 @@ public final class NodeChecks {
 
     public static NodeMonitor ofHost(Path dataDir, ServerConfig.NodeSettings node) {
         var monitor = new NodeMonitor(System::nanoTime);
-        HostMeasurements.addTo(
-                monitor,
-                List.of(
-                        dataDir,
-                        dataDir.resolve("server/db"),
-                        dataDir.resolve("agent/containerd"),
-                        dataDir.resolve("storage"),
-                        Path.of("/var/lib/kubelet")));
+        HostMeasurements.addTo(monitor, dataDir);
         monitor.measure(Schedule.every(Duration.ofMinutes(1)), node.files()::check);
         monitor.start();
         return monitor;

@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Collects the problems of this node from the checks that its features add. One task runs all measurements. Thread-safe. */
 public final class NodeMonitor implements AutoCloseable {
@@ -18,6 +19,8 @@ public final class NodeMonitor implements AutoCloseable {
     private static final Duration TICK = Duration.ofSeconds(10);
     /** A check that has found a problem runs at least this often, so that the problem is confirmed and ends soon. */
     private static final Duration RECHECK = Duration.ofMinutes(1);
+
+    private static final int LOGGED_FAILURE = 3;
 
     private final LongSupplier nanoTime;
     private final List<Supplier<List<NodeProblem>>> sources = new CopyOnWriteArrayList<>();
@@ -90,6 +93,7 @@ public final class NodeMonitor implements AutoCloseable {
         private final Schedule schedule;
         private final Check check;
         private long dueNanos;
+        private long failures;
         private long failingSinceNanos;
         private boolean isFailing;
         private volatile List<NodeProblem> confirmed = List.of();
@@ -106,9 +110,14 @@ public final class NodeMonitor implements AutoCloseable {
             }
             try {
                 record(check.run(), nowNanos);
+                failures = 0;
             } catch (IOException | UncheckedIOException | EnvironmentFailed failure) {
-                // The cause, such as a full disk or a lost server, is the subject of another check.
-                LOG.atDebug().setCause(failure).log("a node check failed; keeping its last result");
+                // A passing cause, such as a lost server, is the subject of another check. A lasting one is logged
+                // once.
+                failures++;
+                LOG.atLevel(failures == LOGGED_FAILURE ? Level.WARN : Level.DEBUG)
+                        .setCause(failure)
+                        .log("a node check keeps failing; its last result remains");
             }
             long interval = schedule.interval().toNanos();
             dueNanos = nowNanos + (isFailing ? Math.min(interval, RECHECK.toNanos()) : interval);

@@ -28,9 +28,19 @@ public final class HostMeasurements {
 
     private HostMeasurements() {}
 
-    /** @param directories those that the node writes to; missing ones are skipped */
-    public static void addTo(NodeMonitor monitor, List<Path> directories) {
-        monitor.measure(Schedule.every(INTERVAL), () -> disks(directories, FileSystemUsage::of));
+    /** Returns the directories that a node writes to. Some do not exist on every node. */
+    public static List<Path> directories(Path dataDir) {
+        return List.of(
+                dataDir,
+                dataDir.resolve("server/db"),
+                dataDir.resolve("agent/containerd"),
+                dataDir.resolve("storage"),
+                Path.of("/var/lib/kubelet"),
+                Path.of("/var/lib/kubelet/root-dir"));
+    }
+
+    public static void addTo(NodeMonitor monitor, Path dataDir) {
+        monitor.measure(Schedule.every(INTERVAL), () -> disks(directories(dataDir), FileSystemUsage::of));
         monitor.measure(Schedule.every(INTERVAL).confirmedFor(Duration.ofMinutes(2)), () -> memory(ProcFile.MEMINFO));
     }
 

@@ -11,7 +11,7 @@ public final class HostLimits {
     public static final Duration VERY_SLOW_FSYNC = Duration.ofMillis(100);
 
     public static final Duration CLOCK_SKEW = Duration.ofSeconds(1);
-    public static final Duration LARGE_CLOCK_SKEW = Duration.ofSeconds(30);
+    private static final Duration LARGE_CLOCK_SKEW = Duration.ofSeconds(30);
 
     private HostLimits() {}
 
@@ -22,6 +22,15 @@ public final class HostLimits {
 
     public static boolean areInodesLow(long free, long total) {
         return free < total / 10;
+    }
+
+    public static boolean isSkewed(Duration ahead) {
+        return ahead.abs().compareTo(CLOCK_SKEW) > 0;
+    }
+
+    /** A smaller skew needs no action today. */
+    public static boolean isSkewLarge(Duration ahead) {
+        return ahead.abs().compareTo(LARGE_CLOCK_SKEW) > 0;
     }
 
     /** Returns, for example, {@code 40 s behind}. */

@@ -8,7 +8,9 @@ import io.kvorum.e2e.fixture.HostFault;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.ServerCluster;
 import io.kvorum.e2e.fixture.Shell;
+import io.kvorum.e2e.site.ServerClocks;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,8 +44,12 @@ class NodeProblemsTest {
     }
 
     private static void startAgent(String... flags) {
-        List<String> command =
-                Distribution.command("k3s", "agent", "--server", LAB.url("h1"), "--token", CLUSTER.token("h1"));
+        startAgent(List.of(), flags);
+    }
+
+    private static void startAgent(List<String> prefix, String... flags) {
+        List<String> command = new ArrayList<>(prefix);
+        command.addAll(Distribution.command("k3s", "agent", "--server", LAB.url("h1"), "--token", CLUSTER.token("h1")));
         command.addAll(List.of(flags));
         LAB.spawn("h2", "kvorum", command);
     }
@@ -154,6 +160,22 @@ class NodeProblemsTest {
             awaitProblems("RestartPending/h2");
         } finally {
             sh("h2", "rm " + CONFIG);
+        }
+    }
+
+    @Tag("ha")
+    @Test
+    void agentWhoseClockIsBehindReportsIt() {
+        var clocks = new ServerClocks(LAB);
+        CLUSTER.stop("h2");
+        sh("h2", "truncate -s 8 /run/clock-offset");
+        clocks.setOffset("h2", Duration.ofSeconds(-35));
+        startAgent(List.of("env", "LD_PRELOAD=" + ServerClocks.library(LAB)));
+        try {
+            awaitProblems("ClockSkew/h2");
+            assertThat(k3s("h1", "status").out()).containsPattern("the clock is 3[456] s behind that of a server");
+        } finally {
+            clocks.setOffset("h2", Duration.ZERO);
         }
     }
 

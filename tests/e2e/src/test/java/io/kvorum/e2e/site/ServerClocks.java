@@ -13,9 +13,15 @@ import java.time.Duration;
 import java.util.List;
 
 /** Shifts the wall clock of a server's JVM. Lab hosts share the local host's clock, which must not change. */
-record ServerClocks(Lab lab) {
+public record ServerClocks(Lab lab) {
     /** Applies to the servers that start afterwards. */
     static ServerClocks install(Lab lab, ServerCluster cluster) {
+        cluster.addVariable("LD_PRELOAD", library(lab));
+        return new ServerClocks(lab);
+    }
+
+    /** Compiles the library that a process must have in {@code LD_PRELOAD}. */
+    public static String library(Lab lab) {
         String source = Lab.repository()
                 .resolve("tests/e2e/src/test/resources/clock-offset.c")
                 .toString();
@@ -23,11 +29,10 @@ record ServerClocks(Lab lab) {
         new Shell()
                 .run(Site.LIMIT, List.of("gcc", "-O2", "-shared", "-fPIC", "-o", library, source, "-ldl"))
                 .expectSuccess();
-        cluster.addVariable("LD_PRELOAD", library);
-        return new ServerClocks(lab);
+        return library;
     }
 
-    void setOffset(String host, Duration offset) {
+    public void setOffset(String host, Duration offset) {
         ByteBuffer seconds =
                 ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder()).putLong(offset.toSeconds());
         try {

@@ -192,7 +192,7 @@ final class NetworkChecks {
                             .compareTo(HostLimits.CLOCK_SKEW)
                     > 0) {
                 result.add(new Finding(
-                        Severity.errorIf(ahead.abs().compareTo(HostLimits.LARGE_CLOCK_SKEW) > 0),
+                        Severity.errorIf(HostLimits.isSkewLarge(ahead)),
                         "the clock of %s is %s that of %s"
                                 .formatted(node, HostLimits.describeSkew(ahead), median.getKey()),
                         "Tokens and certificates expire at the wrong time, and CronJobs and logs disagree. Synchronize both hosts with the same NTP server; a site without internet access needs its own.",

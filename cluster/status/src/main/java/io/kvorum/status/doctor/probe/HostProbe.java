@@ -6,6 +6,7 @@ import io.kvorum.snapshots.restore.LocalSnapshots;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.HostFacts;
 import io.kvorum.status.doctor.facts.HostPlan;
+import io.kvorum.status.node.HostMeasurements;
 import io.kvorum.status.rule.FsyncTime;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -49,12 +50,7 @@ public final class HostProbe {
 
     private static List<HostFacts.Disk> disks(HostPlan plan) throws IOException {
         Path data = plan.dataDir();
-        List<Path> directories = new ArrayList<>(List.of(
-                data,
-                data.resolve("server/db"),
-                data.resolve("agent/containerd"),
-                Path.of("/var/lib/kubelet"),
-                Path.of("/var/lib/kubelet/root-dir")));
+        List<Path> directories = new ArrayList<>(HostMeasurements.directories(data));
         if (plan.datastore() != null) {
             directories.add(plan.datastore().snapshotDirectory());
         }
