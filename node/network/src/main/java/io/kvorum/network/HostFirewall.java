@@ -11,14 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Adds iptables rules that accept pod traffic on hosts whose firewall drops by default, as Docker and ufw do. They must be in iptables,
- * because a drop there overrides an accept in any other table. They come last, so that the administrator's rules take precedence. Not
- * thread-safe.
+ * because a drop there overrides an accept in any other table. They follow the administrator's rules, but precede one that
+ * rejects all remaining packets. Not thread-safe.
  */
 final class HostFirewall {
     private static final Logger LOG = LoggerFactory.getLogger(HostFirewall.class);
@@ -27,10 +29,13 @@ final class HostFirewall {
     private static final Duration DEADLINE = Duration.ofSeconds(20);
     private static final String LOCK_SECONDS = "5";
 
+    private static final Pattern UNCONDITIONAL = Pattern.compile(
+            "-A \\S+ (?:-m comment --comment (?:\"[^\"]*\"|\\S+) )?-[jg] (\\S+)(?: --reject-with \\S+)?");
+
     private final String clusterCidr;
     private final List<String> place;
     /** Our complete rules, as each iptables binary lists them. */
-    private final SortedMap<String, String> complete = new TreeMap<>();
+    private final SortedMap<String, List<String>> complete = new TreeMap<>();
 
     HostFirewall(String clusterCidr) {
         this(clusterCidr, List.of());
@@ -67,45 +72,68 @@ final class HostFirewall {
     }
 
     private boolean ensure(String program) {
-        String found = list(program);
-        if (found.isEmpty() || !found.equals(complete.get(program))) {
-            run(List.of(program + "-restore", "--noflush", "-w", LOCK_SECONDS), script(clusterCidr, found));
-            if (complete.put(program, list(program)) != null) {
-                LOG.atInfo().addKeyValue("program", program).log("restored the host firewall's rules for pods");
-            }
-            return true;
+        List<String> found = list(program);
+        if (ownRules(found).equals(complete.get(program)) && CHAINS.stream().allMatch(chain -> hasJump(found, chain))) {
+            return false;
         }
-        return false;
+        run(List.of(program + "-restore", "--noflush", "-w", LOCK_SECONDS), script(found));
+        if (complete.put(program, ownRules(list(program))) != null) {
+            LOG.atInfo().addKeyValue("program", program).log("restored the host firewall's rules for pods");
+        }
+        return true;
     }
 
-    /** Our rules, and the last rule of each chain that jumps to them, which may belong to a firewall that was enabled later. */
-    private String list(String program) {
-        List<String> all =
-                run(List.of(program, "-w", LOCK_SECONDS, "-S"), "").lines().toList();
-        List<String> ours = new ArrayList<>(
-                all.stream().filter(line -> line.contains(PREFIX)).toList());
-        for (String chain : CHAINS) {
-            all.stream()
-                    .filter(line -> line.startsWith("-A " + chain + " "))
-                    .reduce((earlier, later) -> later)
-                    .ifPresent(ours::add);
-        }
-        return String.join("\n", ours);
+    private List<String> list(String program) {
+        return run(List.of(program, "-w", LOCK_SECONDS, "-S"), "").lines().toList();
     }
 
-    /**
-     * Refills both chains and jumps to them after all other rules.
-     *
-     * @param found our rules, from {@link #list}
-     */
-    static String script(String clusterCidr, String found) {
+    private static List<String> ownRules(List<String> all) {
+        return all.stream().filter(line -> line.startsWith("-A " + PREFIX)).toList();
+    }
+
+    private static List<String> rulesOf(List<String> all, String chain) {
+        return all.stream().filter(line -> line.startsWith("-A " + chain + " ")).toList();
+    }
+
+    private static String jump(String chain) {
+        return "-A " + chain + " -j " + PREFIX + chain;
+    }
+
+    private static boolean hasJump(List<String> all, String chain) {
+        List<String> rules = rulesOf(all, chain);
+        int position = jumpPosition(all, chain);
+        return rules.indexOf(jump(chain)) == position && rules.lastIndexOf(jump(chain)) == position;
+    }
+
+    /** Returns the number of other rules that must precede the jump. */
+    private static int jumpPosition(List<String> all, String chain) {
+        return (int) rulesOf(all, chain).stream()
+                .filter(rule -> !rule.equals(jump(chain)))
+                .takeWhile(rule -> !rejectsAll(all, rule))
+                .count();
+    }
+
+    /** Follows jumps, as to ufw's chain for its default policy. The kernel permits no loop of chains. */
+    private static boolean rejectsAll(List<String> all, String rule) {
+        Matcher unconditional = UNCONDITIONAL.matcher(rule);
+        if (!unconditional.matches()) {
+            return false;
+        }
+        String target = unconditional.group(1);
+        return target.equals("REJECT")
+                || target.equals("DROP")
+                || rulesOf(all, target).stream()
+                        // A chain that returns some packets is a filter, not the end of the firewall.
+                        .takeWhile(inner -> !inner.contains(" -j RETURN"))
+                        .anyMatch(inner -> rejectsAll(all, inner));
+    }
+
+    /** Refills both chains, and moves the jumps to their positions. */
+    private String script(List<String> found) {
         List<String> lines = new ArrayList<>(List.of("*filter", ":KVORUM-FORWARD - [0:0]", ":KVORUM-INPUT - [0:0]"));
         for (String chain : CHAINS) {
-            String jump = chain + " -j " + PREFIX + chain;
-            if (found.lines().anyMatch(("-A " + jump)::equals)) {
-                lines.add("-D " + jump);
-            }
-            lines.add("-A " + jump);
+            found.stream().filter(jump(chain)::equals).forEach(rule -> lines.add(rule.replaceFirst("-A", "-D")));
+            lines.add("-I %s %d -j %s%s".formatted(chain, jumpPosition(found, chain) + 1, PREFIX, chain));
         }
         lines.add("-A KVORUM-FORWARD -s " + clusterCidr + " -j ACCEPT");
         lines.add("-A KVORUM-FORWARD -d " + clusterCidr + " -j ACCEPT");

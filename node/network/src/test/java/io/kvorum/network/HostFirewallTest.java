@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends real packets through a real firewall. */
 class HostFirewallTest {
@@ -70,6 +72,24 @@ class HostFirewallTest {
         firewall.ensure();
 
         assertThat(podReachesTheOther()).isFalse();
+    }
+
+    /** The layouts of RHEL's iptables-services, and of ufw with a policy of reject. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "iptables -A FORWARD -j REJECT --reject-with icmp-host-prohibited",
+                "iptables -I FORWARD -m comment --comment 'the rest' -j DROP",
+                "iptables -N last; iptables -A last -j REJECT; iptables -A FORWARD -j last; iptables -A FORWARD -p gre -j ACCEPT"
+            })
+    void podTrafficPassesARuleThatRejectsAllOtherPackets(String rules) {
+        firewall.ensure();
+        hosts.in("node", "sh", "-ec", rules);
+
+        firewall.ensure();
+
+        assertThat(podReachesTheOther()).isTrue();
+        assertThat(firewall.ensure()).as("another repair").isFalse();
     }
 
     @Test

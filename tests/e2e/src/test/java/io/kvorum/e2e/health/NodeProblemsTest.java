@@ -89,11 +89,7 @@ class NodeProblemsTest {
 
     @Tag("ha")
     @ParameterizedTest
-    @CsvSource({
-        "FINAL_REJECT, h2, PodServicesUnreachable/h2",
-        "OVERLAY_BLOCKED, h1, PodNodesUnreachable/h1",
-        "WRONG_MTU, h1, PodMtuExceeded/h1"
-    })
+    @CsvSource({"OVERLAY_BLOCKED, h1, PodNodesUnreachable/h1", "WRONG_MTU, h1, PodMtuExceeded/h1"})
     void firewallIsOneProblemThatNamesTheHop(HostFault fault, String host, String problem) {
         fault.begin(LAB, host);
         try {
