@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class HostPorts {
     private static final String SERVED_BY_K3S = "svccontroller.k3s.cattle.io/svcname";
 
+    private static final String SERVICE = "Service ";
     private static final String LISTENING = "kvorum.io/listening-ports";
 
     private static final Pattern LISTENING_ENTRY = Pattern.compile("(TCP|UDP|SCTP)/(\\d{1,5})");
@@ -36,7 +37,11 @@ final class HostPorts {
     private HostPorts() {}
 
     /** @param holder the pod, process or Service that uses the port, for messages */
-    record Taken(String node, NodePort port, String holder) {}
+    record Taken(String node, NodePort port, String holder) {
+        boolean isOfService() {
+            return holder.startsWith(SERVICE);
+        }
+    }
 
     static boolean areIn(Pod pod) {
         for (Container container : pod.getSpec().getContainers()) {
@@ -133,7 +138,7 @@ final class HostPorts {
     }
 
     static String holder(Service service) {
-        return "Service " + ObjectKey.of(service);
+        return SERVICE + ObjectKey.of(service);
     }
 
     private static boolean hasAnyOf(List<String> addresses, Node node) {

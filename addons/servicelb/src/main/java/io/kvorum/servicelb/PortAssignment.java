@@ -188,14 +188,15 @@ final class PortAssignment {
                                 IpNetwork.address(address).orElseThrow().address()));
         Set<String> obstacles = new TreeSet<>();
         Set<String> trusted = new HashSet<>();
+        Set<String> partial = new TreeSet<>();
         for (Node node : nodes) {
             if (isMeant(node, service)) {
-                Optional<HostPorts.Taken> busy = holders.assign(name(node), service);
-                if (busy.isPresent()) {
-                    obstacles.add("%s uses port %s of node %s"
-                            .formatted(busy.get().holder(), busy.get().port(), name(node)));
-                } else {
-                    served.computeIfAbsent(name(node), _ -> new ArrayList<>()).addAll(ports);
+                List<HostPorts.Taken> busy = holders.conflicts(name(node), service);
+                busy.stream().limit(1).forEach(port -> obstacles.add(describe(port)));
+                if (busy.isEmpty() || keepsOtherPorts(node, service, busy)) {
+                    busy.forEach(port -> partial.add(describe(port)));
+                    served.computeIfAbsent(name(node), _ -> new ArrayList<>())
+                            .addAll(holders.assignFree(name(node), service));
                     List<String> ofNode = families.stream()
                             .filter(_ -> isOpen(node, service))
                             .flatMap(family -> address(node, family).stream())
@@ -221,7 +222,25 @@ final class PortAssignment {
         return new Outcome(
                 List.copyOf(addresses),
                 addresses.stream().filter(address -> !trusted.contains(address)).collect(Collectors.toSet()),
-                addresses.isEmpty() ? Optional.of("no load balancer: " + why) : Optional.empty());
+                addresses.isEmpty()
+                        ? Optional.of("no load balancer: " + why)
+                        : partial.stream().findFirst().map("a port is not served: "::concat));
+    }
+
+    private static String describe(HostPorts.Taken port) {
+        return "%s uses port %s of node %s".formatted(port.holder(), port.port(), port.node());
+    }
+
+    /**
+     * Returns true if a port that was added to a running Service costs only that port. Against another Service it costs all, because
+     * the service proxy could not tell which of the two holds the port.
+     */
+    private boolean keepsOtherPorts(Node node, Service service, List<HostPorts.Taken> busy) {
+        return busy.size() < NodePort.allOf(service).size()
+                && busy.stream().noneMatch(HostPorts.Taken::isOfService)
+                && ServiceAddresses.families(service).stream()
+                        .flatMap(family -> address(node, family).stream())
+                        .anyMatch(addresses(service)::contains);
     }
 
     /**

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The holder of each port on each node and virtual IP, during one assignment. Not thread-safe. */
 final class PortHolders {
@@ -26,18 +27,35 @@ final class PortHolders {
 
     /** Assigns all of the Service's ports. If another holder has one of them, assigns none and returns that port. */
     Optional<HostPorts.Taken> assign(String node, Service service) {
-        String self = HostPorts.holder(service);
-        Map<NodePort, String> held = byNode.getOrDefault(node, Map.of());
-        List<HostPorts.Taken> ports = NodePort.allOf(service).stream()
-                .map(port -> new HostPorts.Taken(node, port, held.getOrDefault(port, self)))
-                .toList();
-        Optional<HostPorts.Taken> conflict =
-                ports.stream().filter(port -> !port.holder().equals(self)).findFirst();
+        Optional<HostPorts.Taken> conflict = conflicts(node, service).stream().findFirst();
         if (conflict.isEmpty()) {
-            ports.forEach(this::take);
-            assigned.addAll(ports);
+            var _ = assignFree(node, service);
         }
         return conflict;
+    }
+
+    /** Returns those of the Service's ports that others hold. */
+    List<HostPorts.Taken> conflicts(String node, Service service) {
+        return holders(node, service)
+                .filter(port -> !port.holder().equals(HostPorts.holder(service)))
+                .toList();
+    }
+
+    /** Assigns and returns the other ports. */
+    List<NodePort> assignFree(String node, Service service) {
+        List<HostPorts.Taken> free = holders(node, service)
+                .filter(port -> port.holder().equals(HostPorts.holder(service)))
+                .toList();
+        free.forEach(this::take);
+        assigned.addAll(free);
+        return free.stream().map(HostPorts.Taken::port).toList();
+    }
+
+    private Stream<HostPorts.Taken> holders(String node, Service service) {
+        Map<NodePort, String> held = byNode.getOrDefault(node, Map.of());
+        String self = HostPorts.holder(service);
+        return NodePort.allOf(service).stream()
+                .map(port -> new HostPorts.Taken(node, port, held.getOrDefault(port, self)));
     }
 
     Set<HostPorts.Taken> assigned() {

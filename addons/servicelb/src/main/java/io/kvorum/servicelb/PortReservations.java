@@ -61,7 +61,7 @@ public final class PortReservations {
         }
     }
 
-    /** Returns the ports of pods or Services, without those that a load balancer already held on the node. */
+    /** Returns the ports of processes, pods or Services, without those that a load balancer already held on the node. */
     static List<HostPorts.Taken> withoutReserved(List<HostPorts.Taken> ports, List<Node> nodes) {
         Map<String, Set<String>> reserved = new HashMap<>();
         nodes.forEach(node -> reserved.put(node.getMetadata().getName(), LoadBalancerPorts.of(node)));

@@ -188,7 +188,8 @@ public final class ServiceLoadBalancer implements AutoCloseable {
         if (!concerned.isEmpty()) {
             PortReservations.withoutReserved(HostPorts.of(pods.byIndex(INDEX, USES_PORTS)), allNodes)
                     .forEach(assignment::take);
-            HostPorts.ofNodes(allNodes).forEach(assignment::take);
+            PortReservations.withoutReserved(HostPorts.ofNodes(allNodes), allNodes)
+                    .forEach(assignment::take);
             PortReservations.withoutReserved(HostPorts.ofServices(withPorts, allNodes), allNodes)
                     .forEach(assignment::take);
             stillRequested(concerned).forEach(assignment::take);

@@ -179,6 +179,26 @@ class ServiceLoadBalancerTest {
     }
 
     @Test
+    void aServiceKeepsItsPortsAgainstALaterProcessAndWhenAPortOfAProcessIsAdded() {
+        Node till = api.create(ClusterFixture.node("till", "10.0.0.9"));
+        api.create(ClusterFixture.service("web", 80));
+        eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9"));
+
+        api.mergePatch(
+                Node.class,
+                ObjectKey.of(till),
+                "{\"metadata\":{\"annotations\":{\"kvorum.io/listening-ports\":\"TCP/22,TCP/80\"}}}");
+        api.create(ClusterFixture.node("office", "10.0.0.10"));
+        eventually(() -> assertThat(addresses()).containsExactly("10.0.0.9", "10.0.0.10"));
+        api.mergePatch(Service.class, WEB, "{\"spec\":{\"ports\":[{\"port\":80},{\"port\":22},{\"port\":443}]}}");
+
+        eventually(() -> assertThat(LoadBalancerPorts.of(
+                        api.find(Node.class, ObjectKey.of(till)).orElseThrow()))
+                .containsExactlyInAnyOrder(LoadBalancerPorts.entry("TCP", 80), LoadBalancerPorts.entry("TCP", 443)));
+        assertThat(addresses()).containsExactly("10.0.0.9", "10.0.0.10");
+    }
+
+    @Test
     void aServiceKeepsItsPortWhenAnOlderServiceIsChangedToIt() {
         api.create(ClusterFixture.node("till", "10.0.0.9"));
         Service older = api.create(ClusterFixture.service("older", 81));

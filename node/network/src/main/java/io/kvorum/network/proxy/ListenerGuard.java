@@ -107,8 +107,12 @@ final class ListenerGuard {
                 .sorted(PRECEDENCE)
                 .toList()) {
             Set<String> ofAgents = AgentAddresses.of(service);
-            exposed.getOrDefault(ObjectKey.of(service), List.of())
-                    .forEach(rule -> checked.put(rule.name(), checkBalancersAndNodePort(rule, ofAgents)));
+            List<ServicePortRules> ports = exposed.getOrDefault(ObjectKey.of(service), List.of());
+            // ServiceLB omits a port that a process or pod has. Another agent may have reported this node's address.
+            boolean needsReservation = ports.stream().anyMatch(this::isReservedHere)
+                    || ofAgents.stream().anyMatch(this::isOwn);
+            ports.forEach(rule -> checked.put(
+                    rule.name(), checkBalancersAndNodePort(rule, ofAgents, !needsReservation || isReservedHere(rule))));
             Integer healthCheckPort = service.getSpec().getHealthCheckNodePort();
             if (healthCheckPort != null) {
                 owners.putIfAbsent(
@@ -140,10 +144,12 @@ final class ListenerGuard {
         return rejections;
     }
 
-    private ServicePortRules checkBalancersAndNodePort(ServicePortRules rule, Set<String> ofAgents) {
-        // Another agent may have reported this node's address.
-        boolean isServedHere = ownBalancerPorts.contains(portKey(rule.protocol(), rule.port()))
-                || ofAgents.stream().noneMatch(this::isOwn);
+    private boolean isReservedHere(ServicePortRules rule) {
+        return ownBalancerPorts.contains(portKey(rule.protocol(), rule.port()));
+    }
+
+    private ServicePortRules checkBalancersAndNodePort(
+            ServicePortRules rule, Set<String> ofAgents, boolean isServedHere) {
         List<String> balancers = new ArrayList<>();
         for (String address : rule.outside().balancerAddresses()) {
             boolean isIntercepted = isOwn(address) ? isServedHere : !ofAgents.contains(address);

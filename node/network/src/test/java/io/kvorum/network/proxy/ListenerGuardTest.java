@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.ServicePortBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import io.kvorum.client.ObjectKey;
@@ -183,6 +184,20 @@ class ListenerGuardTest {
 
         assertThat(outside(tenant).isEmpty()).isTrue();
         assertThat(outside(traefik).balancerAddresses()).containsExactly("10.0.0.9");
+    }
+
+    @Test
+    void aPortThatServiceLbHasOmittedStaysWithTheProcessOfTheNode() {
+        Service service = service("shop", 80, "10.0.0.9");
+        service.getSpec()
+                .getPorts()
+                .add(new ServicePortBuilder().withName("ssh").withPort(22).build());
+        node("10.0.0.9", "TCP/80");
+
+        assertThat(rules(guard()))
+                .filteredOn(rule -> !rule.outside().balancerAddresses().isEmpty())
+                .extracting(ServicePortRules::port)
+                .containsExactly(80);
     }
 
     @Test
