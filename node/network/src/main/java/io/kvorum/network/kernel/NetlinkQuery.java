@@ -25,19 +25,33 @@ record NetlinkQuery(int protocol, int type, int headerBytes) {
     private static final int ERROR = 2;
     private static final int DONE = 3;
     private static final int ENODEV = 19;
+    private static final int TYPE_MASK = 0x3fff;
     private static final String ATTEMPT = "reading the network configuration";
 
     /** One object of a response. */
     record Message(ByteBuffer body, int headerBytes) {
         Optional<byte[]> attribute(int type) {
             for (int at = headerBytes; at < body.limit(); at += aligned(Short.toUnsignedInt(body.getShort(at)))) {
-                if (body.getShort(at + 2) == type) {
+                if ((body.getShort(at + 2) & TYPE_MASK) == type) {
                     byte[] value = new byte[body.getShort(at) - 4];
                     body.get(at + 4, value);
                     return Optional.of(value);
                 }
             }
             return Optional.empty();
+        }
+
+        /** Returns the attributes within an attribute; none if it is missing. */
+        Message nested(int type) {
+            return new Message(
+                    ByteBuffer.wrap(attribute(type).orElse(new byte[0])).order(ByteOrder.nativeOrder()), 0);
+        }
+
+        /** Returns the empty string for a missing attribute. */
+        String text(int type) {
+            return attribute(type)
+                    .map(value -> new String(value, 0, value.length - 1, StandardCharsets.UTF_8))
+                    .orElse("");
         }
 
         /** Returns 0 for a missing attribute. */

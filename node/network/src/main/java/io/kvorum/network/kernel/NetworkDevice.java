@@ -13,9 +13,9 @@ public record NetworkDevice(int index, boolean isUp, int mtuBytes, String mac) {
     /** The interval at which the components check the state that {@link NetworkEvents} does not cover. */
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
-    private static final NetlinkQuery LINKS = new NetlinkQuery(NetlinkQuery.ROUTE, 18, 16);
-    private static final NetlinkQuery ADDRESSES = new NetlinkQuery(NetlinkQuery.ROUTE, 22, 8);
-    private static final NetlinkQuery ROUTES = new NetlinkQuery(NetlinkQuery.ROUTE, 26, 12);
+    static final NetlinkQuery LINKS = new NetlinkQuery(NetlinkQuery.ROUTE, 18, 16);
+    static final NetlinkQuery ADDRESSES = new NetlinkQuery(NetlinkQuery.ROUTE, 22, 8);
+    static final NetlinkQuery ROUTES = new NetlinkQuery(NetlinkQuery.ROUTE, 26, 12);
     private static final NetlinkQuery NEIGHBORS = new NetlinkQuery(NetlinkQuery.ROUTE, 30, 12);
 
     /** IFLA_ADDRESS, IFA_ADDRESS, RTA_DST and NDA_DST. */

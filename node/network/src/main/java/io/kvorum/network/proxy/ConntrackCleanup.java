@@ -2,40 +2,63 @@ package io.kvorum.network.proxy;
 
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.UrlHost;
+import io.kvorum.network.HostPort;
+import io.kvorum.network.dns.DnsConfig;
+import io.kvorum.network.kernel.HostNetwork;
+import io.kvorum.network.kernel.KernelCallFailed;
 import io.kvorum.process.Command;
 import io.kvorum.process.CommandFailed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Deletes stale conntrack entries, which would otherwise override the current rules: UDP flows to removed backends, and all flows to
- * unreachable nodes. Not thread-safe.
+ * Deletes stale conntrack entries, which would otherwise override the current rules: UDP flows that do not lead to a current endpoint,
+ * and all flows to unreachable nodes. Not thread-safe.
  */
 final class ConntrackCleanup {
     private static final Logger LOG = LoggerFactory.getLogger(ConntrackCleanup.class);
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
+    private final IpFamily family;
     private final List<String> place;
-    private SortedSet<UdpFlow> datagrams = Collections.emptySortedSet();
+    private final Supplier<Predicate<String>> localAddresses;
+
+    /** The listeners as they were when their entries were last compared with them. */
+    private Map<UdpListener, Set<UdpListener.Target>> compared = Map.of();
+
     private SortedSet<String> backends = Collections.emptySortedSet();
     private boolean isFailing;
 
-    ConntrackCleanup() {
-        this(List.of());
+    ConntrackCleanup(IpFamily family) {
+        this(family, List.of(), () -> HostNetwork.read()::isLocal);
     }
 
     /** @param place a command prefix, for example to enter a network namespace */
-    ConntrackCleanup(List<String> place) {
+    ConntrackCleanup(IpFamily family, List<String> place, Supplier<Predicate<String>> localAddresses) {
+        this.family = family;
         this.place = List.copyOf(place);
+        this.localAddresses = localAddresses;
+    }
+
+    /** Makes the next call compare all entries, because packets may have arrived without rules. */
+    void rulesWereMissing() {
+        compared = Map.of();
     }
 
     /**
@@ -43,53 +66,70 @@ final class ConntrackCleanup {
      *
      * @param silent the addresses of endpoints on unreachable nodes
      */
-    void follow(List<ServicePortRules> rules, Set<String> silent) {
-        SortedSet<String> backendsNow = rules.stream()
-                .flatMap(rule -> rule.backends().stream())
-                .map(Backend::address)
-                .collect(Collectors.toCollection(TreeSet::new));
-        SortedSet<String> replaced = new TreeSet<>(backends);
-        replaced.removeAll(backendsNow);
-        replaced.retainAll(silent);
-        backends = backendsNow;
-
-        SortedSet<UdpFlow> datagramsNow = UdpFlow.of(rules);
-        SortedSet<UdpFlow> gone = new TreeSet<>(datagrams);
-        gone.removeAll(datagramsNow);
-        gone.removeIf(flow -> replaced.contains(flow.backend()));
-        datagrams = datagramsNow;
-
-        List<List<String>> commands = new ArrayList<>();
-        // The next packet of an open connection then reaches another pod, which resets it, so that the client can
-        // reconnect. A connection that is being opened gets a reachable backend.
-        replaced.forEach(address -> commands.add(List.of(
-                "conntrack",
-                "-D",
-                "-f",
-                IpFamily.of(address).select("ipv4", "ipv6"),
-                "--dst-nat=" + UrlHost.of(address))));
-        gone.forEach(flow -> commands.add(flow.forget()));
-        forget(commands);
-    }
-
-    void delete(List<UdpFlow> flows) {
-        forget(flows.stream().map(UdpFlow::forget).toList());
-    }
-
-    private void forget(List<List<String>> commands) {
+    void follow(List<ServicePortRules> rules, List<HostPort> hostPorts, Set<String> silent) {
         try {
-            for (List<String> words : commands) {
-                List<String> command = new ArrayList<>(place);
-                command.addAll(words);
-                new Command(command, "", DEADLINE).run();
-                isFailing = false;
-            }
-        } catch (CommandFailed failure) {
+            resetFlowsTo(rules, silent);
+            compare(UdpListener.targets(rules, hostPorts));
+            isFailing = false;
+        } catch (CommandFailed | KernelCallFailed failure) {
             LOG.atLevel(isFailing ? Level.DEBUG : Level.WARN)
                     .addKeyValue("reason", failure.getMessage())
                     .log(
                             "failed to delete stale conntrack entries; traffic may go to terminated pods until they expire");
             isFailing = true;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
+    }
+
+    /**
+     * The next packet of an open connection then reaches another pod, which resets it, so that the client can reconnect. A connection
+     * that is being opened gets a reachable backend.
+     */
+    private void resetFlowsTo(List<ServicePortRules> rules, Set<String> silent) {
+        SortedSet<String> replaced = new TreeSet<>(backends);
+        backends = rules.stream()
+                .flatMap(rule -> rule.backends().stream())
+                .map(Backend::address)
+                .collect(Collectors.toCollection(TreeSet::new));
+        replaced.removeAll(backends);
+        replaced.retainAll(silent);
+        replaced.forEach(address ->
+                conntrack(List.of("-D", "--dst-nat=" + UrlHost.of(address))).run());
+    }
+
+    /** Lists the table only if a listener has changed. A removed listener has no valid target. */
+    private void compare(Map<UdpListener, Set<UdpListener.Target>> wanted) throws InterruptedException {
+        if (wanted.equals(compared)) {
+            return;
+        }
+        Map<UdpListener, Set<UdpListener.Target>> all = new HashMap<>(wanted);
+        compared.keySet().forEach(listener -> all.putIfAbsent(listener, Set.of()));
+        Predicate<String> isLocal = localAddresses.get();
+        Set<UdpFlow> stale = new LinkedHashSet<>();
+        Command list = conntrack(List.of("-L", "-p", "udp"));
+        var _ = list.outputOf(list.stream(line ->
+                UdpFlow.parse(line).filter(flow -> isStale(flow, all, isLocal)).ifPresent(stale::add)));
+        stale.forEach(flow -> conntrack(flow.deletion()).run());
+        compared = wanted;
+    }
+
+    private boolean isStale(UdpFlow flow, Map<UdpListener, Set<UdpListener.Target>> all, Predicate<String> isLocal) {
+        Set<UdpListener.Target> exact = all.get(new UdpListener(flow.address(), flow.port()));
+        Set<UdpListener.Target> ofNode = all.get(new UdpListener("", flow.port()));
+        List<Set<UdpListener.Target>> applying = Stream.of(
+                        exact, ofNode != null && isLocal.test(flow.address()) ? ofNode : null)
+                .filter(Objects::nonNull)
+                .toList();
+        return !applying.isEmpty()
+                && applying.stream().noneMatch(targets -> targets.contains(flow.target()))
+                && !flow.target().address().equals(DnsConfig.localAddress(family));
+    }
+
+    private Command conntrack(List<String> arguments) {
+        List<String> words = new ArrayList<>(place);
+        words.addAll(List.of("conntrack", "-f", family.select("ipv4", "ipv6")));
+        words.addAll(arguments);
+        return new Command(words, "", DEADLINE);
     }
 }

@@ -53,7 +53,7 @@ final class FamilyProxy implements AutoCloseable {
     private final RuleCounter counter;
     private final KernelSettings loopback = KernelSettings.loopback();
     private final ServiceExclusions exclusions = new ServiceExclusions();
-    private final ConntrackCleanup flows = new ConntrackCleanup();
+    private final ConntrackCleanup flows;
 
     /** The rules in the kernel; null if unknown. */
     private @Nullable NftTable loaded;
@@ -64,6 +64,7 @@ final class FamilyProxy implements AutoCloseable {
     FamilyProxy(ProxyConfig config, Cluster cluster, LocalPods localPods) {
         this.config = config;
         this.cluster = cluster;
+        this.flows = new ConntrackCleanup(config.family());
         this.localPods = localPods.in(config.family());
         this.healthChecks = new HealthChecks(config.nodeAddress());
         this.counter = new RuleCounter(config.family(), NftScript.TABLE);
@@ -88,13 +89,14 @@ final class FamilyProxy implements AutoCloseable {
         Update update = exclusions.translate(services, inFamily(slices), this::translate);
         failFast = update.failFast();
         List<HostPort> hostPorts = localPods.hostPorts();
-        List<UdpFlow> untranslated =
-                isServing ? List.of() : HostPortRules.untranslatedFlows(hostPorts, config.nodeAddress());
+        if (!isServing) {
+            flows.rulesWereMissing();
+        }
         load(update.table().withChains(HostPortRules.chains(hostPorts, config.controlPlane())));
         // A large Service can need thousands of commands. Each has its own timeout, so their sum is not a hang.
         task.idle(() -> {
-            flows.follow(update.rules(), update.silentAddresses());
-            flows.delete(untranslated);
+            flows.follow(update.rules(), hostPorts, update.silentAddresses());
+
             return update;
         });
         if (config.options().servesNodePortsOn(config.nodeAddress())) {

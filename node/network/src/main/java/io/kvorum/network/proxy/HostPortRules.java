@@ -46,15 +46,4 @@ final class HostPortRules {
                 match + " ip saddr " + port.podAddress() + " " + NftTableBuilder.MARK,
                 match + " dnat to " + UrlHost.of(port.podAddress()) + ":" + port.podPort());
     }
-
-    /** Returns the UDP flows that end at the node itself because they began while the rules were missing. */
-    static List<UdpFlow> untranslatedFlows(List<HostPort> ports, String nodeAddress) {
-        return ports.stream()
-                .filter(port -> port.protocol().equals("udp"))
-                .map(port -> {
-                    String address = port.hostAddress().orElse(nodeAddress);
-                    return new UdpFlow(address, port.port(), address);
-                })
-                .toList();
-    }
 }

@@ -2,6 +2,7 @@ package io.kvorum.network.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.model.IpFamily;
 import io.kvorum.network.NodeWithPod;
 import io.kvorum.network.proxy.ServicePortRules.Outside;
 import java.nio.file.Files;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests an external client's open connection to one of two pods, through the kernel. */
 class ConntrackCleanupTest {
@@ -53,7 +56,7 @@ class ConntrackCleanupTest {
         for (String pod : List.of("pod", "second")) {
             hosts.start(pod, "busybox", "httpd", "-f", "-p", "8080", "-h", "/usr/share/common-licenses");
         }
-        flows = new ConntrackCleanup(hosts.place("node"));
+        flows = new ConntrackCleanup(IpFamily.IPV4, hosts.place("node"), () -> NodeWithPod.NODE::equals);
     }
 
     @AfterEach
@@ -87,7 +90,7 @@ class ConntrackCleanupTest {
 
     /** The data that a client reads on a connection opened before the Service's pod changed. */
     private String readAcrossAChange(Set<String> silent) throws Exception {
-        flows.follow(leadTo(NodeWithPod.POD), Set.of());
+        flows.follow(leadTo(NodeWithPod.POD), List.of(), Set.of());
         await(
                 "a web server in each pod",
                 () -> List.of(NodeWithPod.POD, OTHER_POD).stream()
@@ -103,7 +106,7 @@ class ConntrackCleanupTest {
                 .start();
         try {
             await("a connection", () -> Files.exists(directory.resolve("connected")));
-            flows.follow(leadTo(OTHER_POD), silent);
+            flows.follow(leadTo(OTHER_POD), List.of(), silent);
             Files.createFile(directory.resolve("asks"));
             assertThat(caller.waitFor(20, TimeUnit.SECONDS)).isTrue();
             return Files.readString(output);
@@ -120,5 +123,37 @@ class ConntrackCleanupTest {
     @Test
     void aConnectionToATerminatingPodContinues() throws Exception {
         assertThat(readAcrossAChange(Set.of())).contains("200 OK");
+    }
+
+    /** Without rules, the first datagram creates an entry that ends at the node. An earlier process may have chosen a removed pod. */
+    @ParameterizedTest
+    @CsvSource({"30514, false", "514, false", "30514, true", "514, true"})
+    void udpFlowFromBeforeTheStartIsDeletedAndOthersStay(int port, boolean leadsToRemovedPod) {
+        String node = NodeWithPod.NODE;
+        addEntry(node, port, leadsToRemovedPod ? OTHER_POD : node, leadsToRemovedPod ? 8514 : port, 1000);
+        addEntry(node, port, NodeWithPod.POD, 8514, 1001);
+        addEntry("198.51.100.7", port, "198.51.100.7", port, 1002);
+        var syslog = new ServicePortRules(
+                "default/syslog:514/udp",
+                "udp",
+                "10.43.0.7",
+                514,
+                new Outside(Optional.of(30514), List.of(), List.of(node), List.of(), false),
+                List.of(new Backend(NodeWithPod.POD, 8514, true)),
+                false,
+                Optional.empty());
+
+        flows.follow(List.of(syslog), List.of(), Set.of());
+
+        assertThat(hosts.in("node", "conntrack", "-L", "-p", "udp"))
+                .doesNotContain("sport=1000")
+                .contains("sport=1001", "sport=1002");
+    }
+
+    private void addEntry(String address, int port, String target, int targetPort, int senderPort) {
+        String command =
+                "conntrack -I -p udp -t 60 -s %1$s -d %2$s --sport %6$d --dport %3$d -r %4$s -q %1$s --reply-port-src %5$d --reply-port-dst %6$d"
+                        .formatted(NodeWithPod.OTHER, address, port, target, targetPort, senderPort);
+        hosts.in("node", command.split(" "));
     }
 }
