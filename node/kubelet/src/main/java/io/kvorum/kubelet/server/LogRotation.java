@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Rotates the logs of running containers. One thread calls it periodically. */
+/** Rotates the logs of running containers, and reopens those that were deleted or replaced. One thread calls it periodically. */
 public final class LogRotation {
     private static final Logger LOG = LoggerFactory.getLogger(LogRotation.class);
     private static final DateTimeFormatter STAMP =
@@ -30,6 +30,12 @@ public final class LogRotation {
     private final InstantSource clock;
     /** The log path of each running container, by ID. It never changes. */
     private Map<String, String> paths = Map.of();
+
+    /** The file that the runtime writes to, by container ID. An open file keeps its inode, so a replacement has another. */
+    private final Map<String, Object> inodes = new HashMap<>();
+
+    /** False until the first pass, because a file may have been replaced while this process was not running. */
+    private boolean knowsInodes;
 
     public LogRotation(CriClient cri, long maxBytes, int maxFiles, InstantSource clock) {
         this.cri = cri;
@@ -50,24 +56,49 @@ public final class LogRotation {
                 }
             }
             paths = running;
+            inodes.keySet().retainAll(running.keySet());
             running.forEach(this::rotate);
+            knowsInodes = true;
         } catch (CriException down) {
             LOG.atDebug().addKeyValue("why", down.getMessage()).log("failed to rotate container logs");
         }
     }
 
     private void rotate(String id, String path) {
+        if (path.isEmpty()) {
+            return;
+        }
         Path log = Path.of(path);
         try {
-            if (path.isEmpty() || !Files.exists(log) || Files.size(log) < maxBytes) {
-                return;
+            if (Files.notExists(log) || isReplaced(id, log)) {
+                Files.createDirectories(log.getParent());
+                reopen(id, log);
             }
-            Files.move(log, LogFiles.aside(log, STAMP.format(clock.instant())));
-            cri.reopenContainerLog(id);
-            dropOldest(log);
+            if (Files.size(log) >= maxBytes) {
+                Files.move(log, LogFiles.aside(log, STAMP.format(clock.instant())));
+                reopen(id, log);
+                dropOldest(log);
+            }
+        } catch (CriException exited) {
+            LOG.atDebug().addKeyValue("log", log).setCause(exited).log("failed to reopen a container log");
         } catch (IOException failure) {
             LOG.atWarn().addKeyValue("log", log).setCause(failure).log("failed to rotate a container log");
         }
+    }
+
+    private boolean isReplaced(String id, Path log) throws IOException {
+        Object inode = inode(log);
+        Object known = knowsInodes ? inodes.computeIfAbsent(id, _ -> inode) : null;
+        return !inode.equals(known);
+    }
+
+    private void reopen(String id, Path log) throws IOException {
+        cri.reopenContainerLog(id);
+        inodes.put(id, inode(log));
+    }
+
+    private static Object inode(Path log) throws IOException {
+        return Files.getAttribute(log, "unix:ino");
     }
 
     private void dropOldest(Path log) throws IOException {
