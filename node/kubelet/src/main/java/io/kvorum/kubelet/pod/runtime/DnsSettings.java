@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.PodDNSConfigOption;
 import io.kvorum.cri.runtime.DNSConfig;
 import io.kvorum.kubelet.config.KubeletConfig;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,9 +28,10 @@ public record DnsSettings(List<String> servers, List<String> searches, List<Stri
             base = new DnsSettings(List.of(), List.of(), List.of());
         } else if (clusterFirst && !cluster.servers().isEmpty()) {
             String domain = cluster.domain();
-            List<String> searches = new ArrayList<>(
-                    List.of(pod.getMetadata().getNamespace() + ".svc." + domain, "svc." + domain, domain));
-            searches.addAll(machine.searches);
+            List<String> searches = joined(
+                    List.of(pod.getMetadata().getNamespace() + ".svc." + domain, "svc." + domain, domain),
+                    machine.searches);
+
             base = new DnsSettings(cluster.servers(), searches, List.of("ndots:5"));
         } else {
             base = machine;
@@ -43,8 +45,8 @@ public record DnsSettings(List<String> servers, List<String> searches, List<Stri
         List<String> allServers = joined(servers, own.getNameservers());
         List<String> allOptions = new ArrayList<>(options);
         for (PodDNSConfigOption option : Optional.ofNullable(own.getOptions()).orElse(List.of())) {
-            allOptions.removeIf(known -> known.split(":")[0].equals(option.getName()));
-            allOptions.add(
+            set(
+                    allOptions,
                     option.getValue() == null || option.getValue().isEmpty()
                             ? option.getName()
                             : option.getName() + ":" + option.getValue());
@@ -64,9 +66,9 @@ public record DnsSettings(List<String> servers, List<String> searches, List<Stri
     public static DnsSettings ofMachine(String resolvConf) {
         List<String> servers = new ArrayList<>();
         List<String> searches = List.of();
-        List<String> options = List.of();
+        List<String> options = new ArrayList<>();
         try {
-            for (String line : Files.readAllLines(Path.of(resolvConf))) {
+            for (String line : Files.readAllLines(Path.of(resolvConf), StandardCharsets.ISO_8859_1)) {
                 List<String> words = Arrays.asList(line.strip().split("\\s+"));
                 switch (words.getFirst()) {
                     case "nameserver" -> {
@@ -74,8 +76,8 @@ public record DnsSettings(List<String> servers, List<String> searches, List<Stri
                             servers.add(words.get(1));
                         }
                     }
-                    case "search" -> searches = List.copyOf(words.subList(1, words.size()));
-                    case "options" -> options = List.copyOf(words.subList(1, words.size()));
+                    case "search" -> searches = domains(words.subList(1, words.size()));
+                    case "options" -> words.stream().skip(1).forEach(option -> set(options, option));
                     default -> {
                         // Ignores comments and unknown keywords.
                     }
@@ -84,7 +86,22 @@ public record DnsSettings(List<String> servers, List<String> searches, List<Stri
         } catch (IOException none) {
             return new DnsSettings(List.of(), List.of(), List.of());
         }
-        return new DnsSettings(servers, searches, options);
+        return new DnsSettings(servers.stream().distinct().toList(), searches, options);
+    }
+
+    /** systemd-resolved writes a single dot for an empty list, with which musl 1.2.3 resolves no full name. */
+    private static List<String> domains(List<String> words) {
+        return words.stream()
+                .map(word -> word.endsWith(".") ? word.substring(0, word.length() - 1) : word)
+                .filter(domain -> !domain.isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    /** Replaces an option of the same name. */
+    private static void set(List<String> options, String option) {
+        options.removeIf(known -> known.split(":", 2)[0].equals(option.split(":", 2)[0]));
+        options.add(option);
     }
 
     /** The warning for name servers that the resolver cannot use. */
