@@ -5,6 +5,7 @@ import io.kvorum.model.SubjectName;
 import io.kvorum.supervisor.SupervisorCaller.Role;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
@@ -74,10 +75,11 @@ final class Authentication {
 
     /** Identifies the caller by its client certificate, whose chain the listener has already verified. */
     static Optional<SupervisorCaller> byCertificate(Exchange exchange) {
-        if (exchange.peerCertificates().isEmpty()) {
-            return Optional.empty();
-        }
-        SubjectName subject = SubjectName.of(exchange.peerCertificates().getFirst());
+        return exchange.peerCertificates().stream().findFirst().flatMap(Authentication::byCertificate);
+    }
+
+    static Optional<SupervisorCaller> byCertificate(X509Certificate certificate) {
+        SubjectName subject = SubjectName.of(certificate);
         if (subject.organizations().contains(ADMINISTRATORS)) {
             return Optional.of(new SupervisorCaller(Role.ADMINISTRATOR, null));
         }

@@ -60,6 +60,7 @@ final class JoinRoutes {
                 new Route(PREFIX + "apiservers", ANY_METHOD, Access.JOINING, this::apiServers),
                 new Route(PREFIX + "serving-kubelet.crt", ANY_METHOD, Access.JOINING, nodes::servingKubelet),
                 new Route(PREFIX + "client-kubelet.crt", ANY_METHOD, Access.JOINING, nodes::clientKubelet),
+                new Route(ExpiredCertificate.PATH, List.of("POST"), Access.ANYBODY, nodes::expiredClientKubelet),
                 new Route(PREFIX + "client-kube-proxy.crt", ANY_METHOD, Access.JOINING, nodes::clientKubeProxy),
                 new Route(PREFIX + "client-k3s-controller.crt", ANY_METHOD, Access.JOINING, nodes::clientController),
                 new Route(PREFIX + "connect", ANY_METHOD, Access.NODES, this::connect),

@@ -14,6 +14,8 @@ import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.revocation.NodeBinding;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +77,20 @@ final class NodeCertificates {
         respond(caller, exchange, certificates.clientCa(), () -> identities.kubelet(exchange));
     }
 
+    /** Certifies the key of an expired certificate again. The caller is anonymous. */
+    void expiredClientKubelet(SupervisorCaller caller, Exchange exchange) throws IOException {
+        byte[] request = readRequest(exchange);
+        PublicKey key = keyOf(request);
+        X509Certificate expired = ExpiredCertificate.verified(exchange, key, certificates.clientAuthorities())
+                .orElseThrow(() -> new RequestRejected(
+                        401, "the expired certificate is not of this cluster, or not for this key"));
+        Replies.text(
+                exchange,
+                limit.run(
+                        JoinClient.of(caller, exchange),
+                        () -> sign(certificates.clientCa(), identities.returningKubelet(expired, exchange), request)));
+    }
+
     void clientKubeProxy(SupervisorCaller caller, Exchange exchange) throws IOException {
         respond(caller, exchange, certificates.clientCa(), () -> identities.shared("system:kube-proxy", exchange));
     }
@@ -117,9 +133,12 @@ final class NodeCertificates {
             Identity made = authority.issue(profile);
             return Pem.encode(made.chain()) + Pem.encode(made.key());
         }
+        return Pem.encode(authority.certify(profile, keyOf(request)));
+    }
+
+    private static PublicKey keyOf(byte[] request) {
         try {
-            return Pem.encode(
-                    authority.certify(profile, CertificateRequest.parse(request).key()));
+            return CertificateRequest.parse(request).key();
         } catch (PkiException e) {
             throw new RequestRejected(400, String.valueOf(e.getMessage()));
         }

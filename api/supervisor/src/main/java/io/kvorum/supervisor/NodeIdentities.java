@@ -5,6 +5,7 @@ import io.kvorum.pki.LeafProfile;
 import io.kvorum.pki.revocation.NodeBinding;
 import io.kvorum.pki.revocation.RevokedNodes;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +32,29 @@ public final class NodeIdentities {
         NodeBinding binding = verify(exchange);
         boolean isBound = !binding.generation().isEmpty()
                 || exchange.requestHeaders().first(NodeBinding.HEADER).isPresent();
+        return kubelet(binding, isBound);
+    }
+
+    /**
+     * Requires more than a valid certificate does: the password that is stored for the name, which the deletion of the Node removes.
+     *
+     * @param expired verified, except for its dates
+     */
+    LeafProfile returningKubelet(X509Certificate expired, Exchange exchange) throws IOException {
+        String name = Authentication.byCertificate(expired)
+                .map(SupervisorCaller::nodeName)
+                .filter(node -> !revoked.rejectsCertificate(node, expired))
+                .orElseThrow(
+                        () -> new RequestRejected(401, "the expired certificate is not a node's, or has been revoked"));
+        NodeBinding binding = binding(name);
+        if (!passwords.isStored(
+                name, exchange.requestHeaders().first("k3s-Node-Password").orElse(""))) {
+            throw new RequestRejected(403, "the Node %s was deleted, or another host has its name".formatted(name));
+        }
+        return kubelet(binding, true);
+    }
+
+    private static LeafProfile kubelet(NodeBinding binding, boolean isBound) {
         return new LeafProfile(
                 "system:node:" + binding.node(),
                 List.of("system:nodes"),

@@ -44,8 +44,12 @@ public final class NodePasswords {
         if (isServer(nodeName)) {
             return false;
         }
-        return cluster.create(SECRETS, secret(nodeName, password, joinToken))
-                || find(nodeName).filter(secret -> fits(secret, password)).isPresent();
+        return cluster.create(SECRETS, secret(nodeName, password, joinToken)) || isStored(nodeName, password);
+    }
+
+    /** Returns true if the name has this password. Records none. */
+    boolean isStored(String nodeName, String password) throws IOException {
+        return find(nodeName).filter(secret -> fits(secret, password)).isPresent();
     }
 
     /**

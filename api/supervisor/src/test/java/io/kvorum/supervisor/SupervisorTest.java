@@ -32,6 +32,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -62,6 +63,7 @@ class SupervisorTest {
     private final List<String> learned = new ArrayList<>();
     private final List<StoreMembers.StoreMember> joined = new ArrayList<>();
     private final NodeTunnels tunnels = new NodeTunnels(new Random(1));
+    private final RevokedNodes revoked = new RevokedNodes();
     private Supervisor supervisor;
 
     @BeforeAll
@@ -106,7 +108,7 @@ class SupervisorTest {
                             }
                         },
                         tunnels,
-                        new RevokedNodes()),
+                        revoked),
                 further(),
                 api,
                 CLOCK);
@@ -458,6 +460,48 @@ class SupervisorTest {
         assertThat(get("/v1-k3s/config", "", "oldold.0123456789abcdef").status())
                 .isEqualTo(401);
         assertThat(get("/db/info", "", "abcdef.0123456789abcdef").status()).isEqualTo(403);
+    }
+
+    @Test
+    void expiredCertificateIsRenewedOnlyWithItsKeyAndPasswordAndUntilItsNodeIsRevokedOrDeleted() throws IOException {
+        KeyPair keys = CertificateAuthority.newKeys();
+        byte[] request = CertificateRequest.of(keys, "h2");
+        List<X509Certificate> issued = Pem.certificatesIn(
+                post("/v1-k3s/client-kubelet.crt", "h2", "secret", request).body());
+        var profile =
+                new LeafProfile("system:node:h2", List.of("system:nodes"), List.of(), Set.of(LeafProfile.Usage.CLIENT));
+        List<X509Certificate> foreign =
+                CertificateAuthority.create("other", CLOCK).certify(profile, keys.getPublic());
+        List<X509Certificate> ofProxy = Pem.certificatesIn(
+                post("/v1-k3s/client-kube-proxy.crt", "h2", "secret", request).body());
+
+        assertThat(Pem.certificatesIn(renew(issued, "secret", request).body())
+                        .getFirst()
+                        .getSubjectX500Principal())
+                .isEqualTo(issued.getFirst().getSubjectX500Principal());
+        assertThat(List.of(
+                        renew(issued, "secret", CertificateRequest.of(CertificateAuthority.newKeys(), "h2")),
+                        renew(foreign, "secret", request),
+                        renew(ofProxy, "secret", request),
+                        renew(List.of(), "secret", request),
+                        renew(issued, "other", request)))
+                .extracting(Answer::status)
+                .containsExactly(401, 401, 401, 401, 403);
+        for (String generation : List.of("", "allowed-again")) {
+            revoked.replace(Map.of("h2", new RevokedNodes.Revocation(generation, Set.of())));
+            assertThat(renew(issued, "secret", request).status()).isEqualTo(401);
+        }
+        revoked.replace(Map.of());
+        api.objects.remove(SECRETS + "/h2.node-password.k3s");
+        assertThat(renew(issued, "secret", request).status()).isEqualTo(403);
+        assertThat(api.objects).doesNotContainKey(SECRETS + "/h2.node-password.k3s");
+    }
+
+    private Answer renew(List<X509Certificate> chain, String password, byte[] request) throws IOException {
+        Headers headers = new Headers()
+                .set(ExpiredCertificate.HEADER, ExpiredCertificate.headerValue(chain))
+                .set("k3s-Node-Password", password);
+        return call("POST", ExpiredCertificate.PATH, headers, request);
     }
 
     private static ObjectNode bootstrapToken(String expiration) {

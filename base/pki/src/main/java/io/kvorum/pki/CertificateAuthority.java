@@ -35,8 +35,11 @@ public final class CertificateAuthority {
     private static final Duration AUTHORITY_LIFE = Duration.ofDays(3650);
 
     private static final Duration LEAF_LIFE = Duration.ofDays(365);
-    /** A host without a battery-backed clock boots with a time in the past, and new certificates must be valid there too. */
-    private static final Duration BACKDATE = Duration.ofHours(1);
+    /** More than the difference between any two time zones, because a host may start with a hardware clock in local time. */
+    private static final Duration BACKDATE = Duration.ofHours(27);
+
+    /** For certificates that clients request, and renew by their share of the validity period. */
+    private static final Duration REQUEST_BACKDATE = Duration.ofHours(1);
 
     private final KeyPair keys;
     private final List<X509Certificate> chain;
@@ -195,7 +198,7 @@ public final class CertificateAuthority {
         Instant ownEnd = certificate().getNotAfter().toInstant();
         // Clients renew after about 80% of the validity period, so a long backdating would make them renew
         // immediately.
-        Duration past = BACKDATE.compareTo(life.dividedBy(10)) < 0 ? BACKDATE : life.dividedBy(10);
+        Duration past = REQUEST_BACKDATE.compareTo(life.dividedBy(10)) < 0 ? REQUEST_BACKDATE : life.dividedBy(10);
         List<X509Certificate> leafChain = new ArrayList<>();
         leafChain.add(leaf(content, earliest(now, past), end.isBefore(ownEnd) ? end : ownEnd));
         upToRoot().stream()

@@ -22,8 +22,6 @@ public final class LeafFiles {
     private static final Logger LOG = LoggerFactory.getLogger(LeafFiles.class);
     /** K3s renews leaf certificates that expire in less than 120 days. */
     private static final Duration RENEW_BEFORE_END = Duration.ofDays(120);
-    /** A certificate whose validity starts this far in the future was issued with a wrong clock. */
-    private static final Duration MAX_AHEAD = Duration.ofDays(1);
 
     private final Path certificateFile;
     private final Path keyFile;
@@ -96,7 +94,7 @@ public final class LeafFiles {
 
     private static boolean isInSeason(X509Certificate leaf, Instant now) {
         return now.plus(RENEW_BEFORE_END).isBefore(leaf.getNotAfter().toInstant())
-                && now.plus(MAX_AHEAD).isAfter(leaf.getNotBefore().toInstant());
+                && !now.isBefore(leaf.getNotBefore().toInstant());
     }
 
     private static Set<String> alternativeNames(X509Certificate leaf) {

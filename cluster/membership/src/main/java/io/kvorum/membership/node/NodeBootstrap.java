@@ -13,6 +13,7 @@ import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.Trust;
 import io.kvorum.pki.revocation.NodeBinding;
+import io.kvorum.supervisor.ExpiredCertificate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -98,7 +99,7 @@ public final class NodeBootstrap {
         List<X509Certificate> clientAuthorities = clientAuthorities(client);
         X509Certificate clients = clientAuthorities.getFirst();
         X509Certificate servings = serverAuthorities.getFirst();
-        var kubelet = new ReloadableKeyManager(identity(client, kubelet(), clients, null));
+        var kubelet = new ReloadableKeyManager(kubeletIdentity(client, clients));
         return new NodeCredentials(
                 kubelet,
                 new ReloadableKeyManager(identity(client, kubeProxy(), clients, kubelet)),
@@ -106,6 +107,47 @@ public final class NodeBootstrap {
                 new ReloadableKeyManager(servingIdentity(client, servings, kubelet)),
                 serverAuthorities,
                 clientAuthorities);
+    }
+
+    private Identity kubeletIdentity(ServerClient client, X509Certificate authority) throws InterruptedException {
+        var files = new NodeCertificateFiles(node.directory(), kubelet().file());
+        Optional<Identity> expired = files.stored(authority, kubelet().commonName(), List.of())
+                .filter(stored -> NodeCertificateFiles.hasExpired(stored, clock.instant()));
+        if (expired.isEmpty()) {
+            return identity(client, kubelet(), authority, null);
+        }
+        try {
+            return new JoinRetry(closing)
+                    .until("a replacement for the expired certificate", () -> replaceExpired(expired.get()));
+        } catch (JoinRejected rejection) {
+            throw new JoinRejected(
+                    "%s expired on %s, and renewing it failed: %s. Give this agent a valid token"
+                            .formatted(
+                                    node.directory().resolve(kubelet().file() + ".crt"),
+                                    expired.get().certificate().getNotAfter().toInstant(),
+                                    rejection.getMessage()),
+                    rejection);
+        }
+    }
+
+    /** Uses the token if it is still valid, and otherwise the expired certificate's key. */
+    private Identity replaceExpired(Identity expired) throws IOException {
+        Identity fresh;
+        try {
+            fresh = signed(withToken(client(null)), kubelet());
+        } catch (ServerRequestFailed rejection) {
+            if (rejection.status() != 401) {
+                throw rejection;
+            }
+            var keys = new KeyPair(expired.certificate().getPublicKey(), expired.key());
+            ServerRequest request = request(ExpiredCertificate.PATH, kubelet(), keys)
+                    .header(ExpiredCertificate.HEADER, ExpiredCertificate.headerValue(expired.chain()));
+            fresh = new Identity(
+                    expired.key(), Pem.certificatesIn(client(null).send(request).text()));
+        }
+        new NodeCertificateFiles(node.directory(), kubelet().file()).write(fresh);
+        LOG.atInfo().addKeyValue("certificate", kubelet().file()).log("replaced an expired certificate");
+        return fresh;
     }
 
     private ServerClient client(@Nullable KeyManager identity) {
@@ -117,7 +159,7 @@ public final class NodeBootstrap {
         List<X509Certificate> present = CertificateFile.read(file);
         boolean isOfThisCluster = !present.isEmpty()
                 && new NodeCertificateFiles(node.directory(), kubelet().file())
-                        .present(present.getFirst(), kubelet().commonName(), List.of(), clock.instant())
+                        .stored(present.getFirst(), kubelet().commonName(), List.of())
                         .isPresent();
         if (isOfThisCluster) {
             return present;
@@ -199,12 +241,7 @@ public final class NodeBootstrap {
      */
     private Identity signed(ServerClient client, Leaf leaf) throws IOException {
         KeyPair keys = CertificateAuthority.newKeys();
-        Bytes body = Bytes.wrap(CertificateRequest.of(keys, leaf.commonName()));
-        ServerRequest request = ServerRequest.post(PAGES + leaf.page(), "application/octet-stream", body)
-                .header("k3s-Node-Name", node.name())
-                .header(NodeBinding.HEADER, "true")
-                .header("k3s-Node-Password", NodePassword.ensure(node.passwordFile()))
-                .header("k3s-Node-IP", String.join(",", node.addresses()));
+        ServerRequest request = request(PAGES + leaf.page(), leaf, keys);
         var identity = new Identity(
                 keys.getPrivate(), Pem.certificatesIn(client.send(request).text()));
         if (!NodeCertificateFiles.holds(identity.certificate(), leaf.names())) {
@@ -213,6 +250,15 @@ public final class NodeBootstrap {
                     .log("the kubelet's certificate omits an address that the API servers also use");
         }
         return identity;
+    }
+
+    private ServerRequest request(String path, Leaf leaf, KeyPair keys) {
+        return ServerRequest.post(
+                        path, "application/octet-stream", Bytes.wrap(CertificateRequest.of(keys, leaf.commonName())))
+                .header("k3s-Node-Name", node.name())
+                .header(NodeBinding.HEADER, "true")
+                .header("k3s-Node-Password", NodePassword.ensure(node.passwordFile()))
+                .header("k3s-Node-IP", String.join(",", node.addresses()));
     }
 
     private ServerClient withToken(ServerClient client) {
@@ -283,6 +329,13 @@ public final class NodeBootstrap {
         int renewed = 0;
         ServerClient client = client(credentials.kubelet());
         try {
+            // The clock was set after the start, or the host was suspended.
+            if (hasExpired(credentials)) {
+                credentials
+                        .kubelet()
+                        .replace(replaceExpired(credentials.kubelet().identity()));
+                renewed++;
+            }
             renewed += renew(client, kubeProxy(), credentials.kubeProxy(), true);
             renewed += renew(client, controller(), credentials.controller(), true);
             // After a revocation, an unbound shared certificate works only next to an unbound kubelet certificate.
@@ -304,6 +357,10 @@ public final class NodeBootstrap {
             throw failure;
         }
         return renewed;
+    }
+
+    boolean hasExpired(NodeCredentials credentials) {
+        return NodeCertificateFiles.hasExpired(credentials.kubelet().identity(), clock.instant());
     }
 
     private static boolean isBound(Identity identity) {

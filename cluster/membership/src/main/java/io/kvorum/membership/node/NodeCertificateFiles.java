@@ -34,8 +34,17 @@ final class NodeCertificateFiles {
         this.keyFile = directory.resolve(name + ".key");
     }
 
-    /** Returns the identity on disk if its certificate is signed by this CA, has these names and has not expired. */
+    /** Like {@link #stored}, unless the certificate has expired. */
     Optional<Identity> present(X509Certificate authority, String commonName, List<String> names, Instant now) {
+        return stored(authority, commonName, names).filter(identity -> !hasExpired(identity, now));
+    }
+
+    static boolean hasExpired(Identity identity, Instant now) {
+        return !now.isBefore(identity.certificate().getNotAfter().toInstant());
+    }
+
+    /** Returns the identity on disk if its certificate is signed by this CA and has these names. */
+    Optional<Identity> stored(X509Certificate authority, String commonName, List<String> names) {
         new KeyPairFiles(certificateFile, keyFile).completeWrite();
         if (!Files.exists(certificateFile) || !Files.exists(keyFile)) {
             return Optional.empty();
@@ -47,8 +56,7 @@ final class NodeCertificateFiles {
             boolean isOurs = leaf.getPublicKey().equals(keys.getPublic())
                     && Trust.isIntact(chain, List.of(authority))
                     && isNamed(leaf, commonName)
-                    && holds(leaf, names)
-                    && now.isBefore(leaf.getNotAfter().toInstant());
+                    && holds(leaf, names);
             return isOurs ? Optional.of(new Identity(keys.getPrivate(), chain)) : Optional.empty();
         } catch (PkiException damaged) {
             LOG.atWarn()

@@ -10,15 +10,27 @@ import java.time.Duration;
 public final class NodeCertificateRenewal implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofHours(1);
 
+    /** Bounds the time for which a node is rejected after its clock was set forward. */
+    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
+
     private final BackgroundTask task;
+
+    /** Used only by the task. */
+    private long dueNanos = System.nanoTime();
 
     public NodeCertificateRenewal(NodeBootstrap enrolment, NodeCredentials credentials) {
         this.task = BackgroundTask.named("node-certificate-renewal")
-                .every(CHECK_INTERVAL)
-                .backoff(Duration.ofSeconds(5), CHECK_INTERVAL)
+                .every(EXPIRY_INTERVAL)
+                .backoff(Duration.ofSeconds(5), Duration.ofMinutes(1))
                 .expecting(IOException.class, UncheckedIOException.class, JoinRejected.class, PkiException.class)
                 .uninterruptible()
-                .build(() -> enrolment.renew(credentials));
+                .build(() -> {
+                    if (System.nanoTime() - dueNanos >= 0 || enrolment.hasExpired(credentials)) {
+                        dueNanos = System.nanoTime();
+                        enrolment.renew(credentials);
+                        dueNanos += CHECK_INTERVAL.toNanos();
+                    }
+                });
     }
 
     public void start() {
