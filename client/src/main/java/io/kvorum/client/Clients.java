@@ -60,6 +60,11 @@ public final class Clients {
 
     /** Creates a client for {@code https://host:port}. The certificate is fetched for each connection and the token for each request. */
     public static KubernetesClient overTls(String program, URI server, TlsMaterial material) {
+        return overTls(program, server, material, () -> {});
+    }
+
+    /** @param onTimeout runs before a request that has timed out is retried */
+    public static KubernetesClient overTls(String program, URI server, TlsMaterial material, Runnable onTimeout) {
         ConfigBuilder settings = settings(program).withMasterUrl(server.toString());
         var metrics = new RestClientMetrics();
         material.token().ifPresent(token -> settings.withOauthTokenProvider(token::get));
@@ -71,6 +76,7 @@ public final class Clients {
                                 material.identity().stream().toArray(KeyManager[]::new),
                                 new TrustManager[] {material.trust()})
                         .addOrReplaceInterceptor("metrics", new MetricsInterceptor(metrics, server.getAuthority()))
+                        .addOrReplaceInterceptor("timeouts", new TimeoutInterceptor(onTimeout))
                         .tag(metrics))
                 .withTaskExecutor(virtualThreads("client"))
                 .build();

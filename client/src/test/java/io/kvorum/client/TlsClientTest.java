@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TlsClientTest {
     private final MemoryApi api = new MemoryApi(InstantSource.system());
     private final List<String> callers = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Void> timedOut = new CompletableFuture<>();
     private CertificateAuthority authority;
     private X509TrustManager trust;
     private HttpsServer server;
@@ -53,6 +55,9 @@ class TlsClientTest {
                                     .getFirst()
                                     .getSubjectX500Principal()
                                     .getName());
+            if (exchange.path().endsWith("/unanswered")) {
+                timedOut.join();
+            }
             api.handle(exchange);
         };
         server = new HttpsServer(
@@ -64,6 +69,7 @@ class TlsClientTest {
 
     @AfterEach
     void stop() {
+        timedOut.complete(null);
         api.shutDown();
         server.stop(Duration.ZERO);
     }
@@ -79,6 +85,18 @@ class TlsClientTest {
             eventually(
                     () -> assertThat(maps.find(new ObjectKey("default", "a"))).isPresent());
             assertThat(callers).allMatch(name -> name.contains("CN=system:node:a"));
+        }
+    }
+
+    @Test
+    void requestWithoutAResponseIsReportedAndRetried() {
+        try (KubernetesClient client = Clients.overTls(
+                "test", uri(), TlsMaterial.token(trust, () -> "token"), () -> timedOut.complete(null))) {
+            client.getConfiguration().setRequestTimeout(2000);
+
+            assertThat(new ObjectApi(client).find(ConfigMap.class, new ObjectKey("default", "unanswered")))
+                    .isEmpty();
+            assertThat(timedOut).isDone();
         }
     }
 

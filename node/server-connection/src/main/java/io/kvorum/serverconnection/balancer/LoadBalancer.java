@@ -120,6 +120,16 @@ public final class LoadBalancer implements AutoCloseable {
         }
     }
 
+    /**
+     * Closes the connections on which nothing has arrived lately; call it after a request has timed out. An HTTP/2 client would keep
+     * using such a connection, and TCP keepalive does not run while data is unacknowledged.
+     */
+    public void closeSilentConnections() {
+        passages.stream()
+                .filter(passage -> passage.isSilent(config.timeout().firstAnswer()))
+                .forEach(ProxiedConnection::close);
+    }
+
     /** The state of all servers, the most preferred first. */
     public List<Known> known() {
         return choices().stream()

@@ -36,6 +36,7 @@ final class ProxiedConnection implements AutoCloseable {
     private final BalancerConfig.Timeout timeout;
     private volatile @Nullable Socket server;
     private volatile boolean closed;
+    private volatile long receivedNanos = System.nanoTime();
 
     /** A server that has responded, with the first bytes of its response. */
     private record Answered(Upstream upstream, Socket socket, ByteBuffer firstWords) {}
@@ -147,12 +148,20 @@ final class ProxiedConnection implements AutoCloseable {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                if (to.equals(client)) {
+                    receivedNanos = System.nanoTime();
+                }
                 out.write(buffer, 0, count);
             }
             to.shutdownOutput();
         } catch (IOException broken) {
             close();
         }
+    }
+
+    /** Returns true if the server has sent nothing for this long. */
+    boolean isSilent(Duration time) {
+        return System.nanoTime() - receivedNanos >= time.toNanos();
     }
 
     @Override

@@ -101,6 +101,18 @@ class LoadBalancerTest {
     }
 
     @Test
+    void aSilentConnectionIsClosedAfterATimeoutAlthoughItsServerPassesItsChecks() throws IOException {
+        LoadBalancer balancer = balancer(one.url(), server -> true);
+        Client client = connect(balancer);
+        assertThat(client.ask()).isEqualTo("one");
+        assertThat(client.endsWithin(SHORT.firstAnswer().multipliedBy(2))).isFalse();
+
+        balancer.closeSilentConnections();
+
+        assertThat(client.endsWithin(Duration.ofSeconds(20))).isTrue();
+    }
+
+    @Test
     void aServerThatFailsItsChecksLosesItsConnectionsAtOnce() throws IOException {
         LoadBalancer balancer = balancer(one.url());
         Client client = connect(balancer);
