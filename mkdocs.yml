@@ -78,6 +78,7 @@ nav:
       - docs/reference/registries.md
   - "Reference: networking":
       - docs/reference/network.md
+      - docs/reference/host-changes.md
       - docs/reference/network-options.md
       - docs/reference/services.md
       - docs/reference/ingress.md

@@ -2,21 +2,14 @@ package io.kvorum.cli;
 
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.cli.options.SettingsHelp;
-import io.kvorum.cli.process.HeapSizeController;
-import io.kvorum.cli.process.MappedFilePages;
-import io.kvorum.cli.process.StopSignal;
-import io.kvorum.model.task.TaskRegistry;
+import io.kvorum.cli.process.NodeProcess;
 import io.kvorum.server.Agent;
 import io.kvorum.server.config.AgentConfig;
 import io.kvorum.server.config.AgentConfigReader;
-import io.kvorum.server.config.FirstStart;
 import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.Settings;
-import io.kvorum.server.host.LocalHost;
-import io.kvorum.server.host.SystemdNotifier;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -52,30 +45,10 @@ final class AgentCommand implements Callable<Integer> {
             return 0;
         }
         Settings settings = NodeSettings.read(OptionTable.agent(), arguments);
-        AgentConfig config = AgentConfigReader.read(settings, LocalHost.read());
-        FirstStart.check(settings);
-        NodeSettings.startLogging(settings, config.isVerbose(), AgentCommand.class);
-        return run(config, TaskRegistry.install());
-    }
-
-    private static int run(AgentConfig config, TaskRegistry tasks) throws InterruptedException {
-        try (var signal = new StopSignal();
-                var heap = new HeapSizeController(MappedFilePages::release).start()) {
-            Optional<Agent> started = signal.start(() -> Agent.start(config, tasks, signal.asked()));
-            if (started.isPresent()) {
-                serve(started.get(), heap);
-            }
-            return 0;
-        }
-    }
-
-    private static void serve(Agent started, HeapSizeController heap) throws InterruptedException {
-        var manager = SystemdNotifier.ofEnvironment();
-        try (Agent agent = started) {
-            manager.ready();
-            heap.nodeIsReady();
-            agent.awaitStop();
-            manager.stopping();
-        }
+        new NodeProcess(settings, AgentCommand.class).run(host -> {
+            AgentConfig config = AgentConfigReader.read(settings, host);
+            return (tasks, stopRequest) -> Agent.start(config, tasks, stopRequest);
+        });
+        return 0;
     }
 }

@@ -1,6 +1,8 @@
 package io.kvorum.cli;
 
 import io.kvorum.cli.doctor.ConfigurationReport;
+import io.kvorum.server.config.NodeOptions;
+import io.kvorum.server.config.Settings;
 import io.kvorum.server.health.ConfigurationCheck;
 import io.kvorum.server.node.Prerequisites;
 import java.util.ArrayList;
@@ -37,8 +39,7 @@ final class CheckConfigCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<Prerequisites.Finding> host =
-                arguments.isEmpty() ? Prerequisites.ofThisHost(prefersBundledPrograms) : List.of();
+        List<Prerequisites.Finding> host = arguments.isEmpty() ? checkHost(ConfigurationReport.settings()) : List.of();
         host.forEach(finding -> print(finding.status(), finding.what(), finding.detail()));
         List<ConfigurationCheck.Finding> configuration =
                 arguments.isEmpty() ? ConfigurationReport.ofThisHost() : ConfigurationReport.ofArguments(arguments);
@@ -46,6 +47,12 @@ final class CheckConfigCommand implements Callable<Integer> {
         boolean isUnusable = host.stream().anyMatch(finding -> finding.status() == Prerequisites.Status.MISSING)
                 || configuration.stream().anyMatch(ConfigurationCheck.Finding::stopsNode);
         return isUnusable ? 1 : 0;
+    }
+
+    private List<Prerequisites.Finding> checkHost(Settings settings) {
+        return Prerequisites.ofThisHost(
+                settings.get(NodeOptions.DATA_DIR),
+                prefersBundledPrograms || settings.isOn(NodeOptions.PREFER_BUNDLED_BIN));
     }
 
     private void print(Enum<?> result, String subject, String detail) {

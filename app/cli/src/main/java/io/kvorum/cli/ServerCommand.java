@@ -3,23 +3,21 @@ package io.kvorum.cli;
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.cli.options.SettingsHelp;
 import io.kvorum.cli.process.HeapSizeController;
-import io.kvorum.cli.process.MappedFilePages;
-import io.kvorum.cli.process.StopSignal;
+import io.kvorum.cli.process.NodeProcess;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.server.ServerProcess;
 import io.kvorum.server.config.FirstStart;
 import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfigReader;
+import io.kvorum.server.config.ServerOptions;
 import io.kvorum.server.config.Settings;
 import io.kvorum.server.host.LocalHost;
-import io.kvorum.server.host.SystemdNotifier;
 import io.kvorum.server.store.ServerReset;
 import java.io.PrintWriter;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -57,43 +55,29 @@ final class ServerCommand implements Callable<Integer> {
             return 0;
         }
         Settings settings = NodeSettings.read(OptionTable.server(), arguments);
-        ServerConfig config = ServerConfigReader.read(settings, LocalHost.read());
+        if (settings.isOn(ServerOptions.CLUSTER_RESET)) {
+            reset(settings);
+        } else {
+            new NodeProcess(settings, ServerCommand.class).run(host -> {
+                ServerConfig config = ServerConfigReader.read(settings, host);
+                return (tasks, _) -> new ServerProcess(config, tasks);
+            });
+        }
+        return 0;
+    }
+
+    private void reset(Settings settings) {
+        ServerConfig config = ServerConfigReader.read(settings, LocalHost.read(settings));
         FirstStart.check(settings);
         NodeSettings.startLogging(settings, config.isVerbose(), ServerCommand.class);
-        TaskRegistry tasks = TaskRegistry.install();
-        if (config.recovery().isReset()) {
-            PrintWriter out = spec.commandLine().getOut();
-            try (var _ = new HeapSizeController(() -> {}).start()) {
-                out.println(ServerReset.run(config, InstantSource.system(), note -> {
-                    out.println(note);
-                    out.flush();
-                }));
-            }
-            out.flush();
-            return 0;
+        TaskRegistry.install();
+        PrintWriter out = spec.commandLine().getOut();
+        try (var _ = new HeapSizeController(() -> {}).start()) {
+            out.println(ServerReset.run(config, InstantSource.system(), note -> {
+                out.println(note);
+                out.flush();
+            }));
         }
-        return run(config, tasks);
-    }
-
-    private static int run(ServerConfig config, TaskRegistry tasks) throws InterruptedException {
-        try (var signal = new StopSignal();
-                var heap = new HeapSizeController(MappedFilePages::release).start()) {
-            Optional<ServerProcess> started = signal.start(() -> new ServerProcess(config, tasks));
-            if (started.isPresent()) {
-                serve(started.get(), signal, heap);
-            }
-            return 0;
-        }
-    }
-
-    private static void serve(ServerProcess started, StopSignal signal, HeapSizeController heap)
-            throws InterruptedException {
-        var manager = SystemdNotifier.ofEnvironment();
-        try (ServerProcess server = started) {
-            manager.ready();
-            heap.nodeIsReady();
-            server.awaitStop(signal.asked());
-            manager.stopping();
-        }
+        out.flush();
     }
 }

@@ -32,6 +32,7 @@ import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.Trust;
 import io.kvorum.server.config.AgentConfig;
 import io.kvorum.server.health.AgentChecks;
+import io.kvorum.server.health.BootCheck;
 import io.kvorum.server.health.NodeChecks;
 import io.kvorum.server.health.ProblemPublisher;
 import io.kvorum.server.node.AgentKubeconfigs;
@@ -51,7 +52,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -67,17 +67,17 @@ import org.slf4j.LoggerFactory;
  * A running node without a control plane, and the composition root of {@code agent}. The code lists the components in startup order;
  * {@link #close} stops them in reverse. Started and stopped by one thread.
  */
-public final class Agent implements AutoCloseable {
+public final class Agent implements RunningNode {
     private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
     private static final Duration CHECK_DEADLINE = Duration.ofSeconds(1);
     private static final Duration RUNNING_LIMIT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-    private static final Path PASSWORD_FILE = Path.of("/etc/rancher/node/password");
 
     /** Replaced when the cluster's IP families become known. */
     private AgentConfig config;
 
     private final TaskRegistry taskRegistry;
+    private final BootCheck boot;
     private final InstantSource clock = InstantSource.system();
     private final long begun = System.nanoTime();
     private final CountDownLatch asked;
@@ -87,6 +87,7 @@ public final class Agent implements AutoCloseable {
         this.config = config;
         this.taskRegistry = taskRegistry;
         this.asked = asked;
+        this.boot = BootCheck.ofNode(config.dataDir());
     }
 
     /**
@@ -115,9 +116,9 @@ public final class Agent implements AutoCloseable {
 
     private void startParts() throws InterruptedException {
         parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
-        Optional<ClusterSettings> last = NodeBootstrap.lastSettings(joiningNode());
+        Optional<ClusterSettings> last = NodeBootstrap.lastSettings(config.joiningNode());
         last.ifPresent(known -> config = config.forCluster(known.clusterCidrs()));
-        JoiningNode node = joiningNode();
+        JoiningNode node = config.joiningNode();
         RuntimeNetwork lastNetwork = last.map(RuntimeStartup::network).orElse(RuntimeNetwork.DEFAULT);
         NodeRuntime begun = parts.started(
                 "container runtime", KubeletStartup.startRuntime(config.dataDir(), config.node(), lastNetwork));
@@ -134,8 +135,8 @@ public final class Agent implements AutoCloseable {
         NodeCredentials credentials = enrolment.credentials();
         ClusterSettings settings = enrolment.settings(credentials);
         config = config.forCluster(settings.clusterCidrs());
-        if (!joiningNode().equals(node)) {
-            enrolment = new NodeBootstrap(joiningNode(), token, authorities, servers, clock, asked);
+        if (!config.joiningNode().equals(node)) {
+            enrolment = new NodeBootstrap(config.joiningNode(), token, authorities, servers, clock, asked);
             credentials = enrolment.credentials();
         }
         RuntimeNetwork network = RuntimeStartup.network(settings);
@@ -145,10 +146,13 @@ public final class Agent implements AutoCloseable {
         AgentKubeconfigs.write(config.agentDirectory(), servers);
         logProgress("joined the cluster");
 
+        Runnable onTimeout = balancer == null ? () -> {} : balancer::closeSilentConnections;
         var clients = new KubeletStartup.Clients(
-                parts.started("kubelet client", client("kubelet", servers, credentials, credentials.kubelet())),
                 parts.started(
-                        "service proxy client", client("kube-proxy", servers, credentials, credentials.kubeProxy())));
+                        "kubelet client", client("kubelet", servers, credentials, credentials.kubelet(), onTimeout)),
+                parts.started(
+                        "service proxy client",
+                        client("kube-proxy", servers, credentials, credentials.kubeProxy(), onTimeout)));
         Kubelet agent = parts.started(
                 "kubelet", KubeletStartup.start(setup(credentials, settings), clients, runtime, taskRegistry, clock));
         parts.started(
@@ -186,7 +190,9 @@ public final class Agent implements AutoCloseable {
 
     private void reportProblems(Kubelet kubelet, KubernetesClient client, ServerClient servers) {
         NodeMonitor monitor = parts.started("node checks", NodeChecks.ofHost(config.dataDir(), config.node()));
-        KubeletStartup.addChecks(monitor, kubelet, config.node());
+        boot.follow(kubelet::hasStartingPods);
+        monitor.watch(boot::problems);
+        KubeletStartup.addChecks(monitor, kubelet, config.dataDir(), config.node());
         AgentChecks.addTo(monitor, taskRegistry, servers, clock);
         parts.started(
                         "problem publisher",
@@ -195,15 +201,6 @@ public final class Agent implements AutoCloseable {
                                 () -> kubelet.findNode(config.node().name()),
                                 new ObjectApi(client)))
                 .start();
-    }
-
-    private JoiningNode joiningNode() {
-        return new JoiningNode(
-                config.node().name(),
-                config.node().addresses(),
-                config.server(),
-                config.agentDirectory(),
-                PASSWORD_FILE);
     }
 
     private void followServers(
@@ -262,11 +259,16 @@ public final class Agent implements AutoCloseable {
     }
 
     private static KubernetesClient client(
-            String program, URI servers, NodeCredentials credentials, ReloadableKeyManager identity) {
+            String program,
+            URI servers,
+            NodeCredentials credentials,
+            ReloadableKeyManager identity,
+            Runnable onTimeout) {
         return Clients.overTls(
                 program,
                 servers,
-                TlsMaterial.certificate(new ClusterCaTrustManager(credentials.serverAuthorities()), identity));
+                TlsMaterial.certificate(new ClusterCaTrustManager(credentials.serverAuthorities()), identity),
+                onTimeout);
     }
 
     private KubeletStartup.NodeSetup setup(NodeCredentials credentials, ClusterSettings settings) {
@@ -299,9 +301,9 @@ public final class Agent implements AutoCloseable {
                 .log(what);
     }
 
-    /** Blocks until a stop is requested. */
-    public void awaitStop() throws InterruptedException {
-        asked.await();
+    @Override
+    public void awaitStop(CountDownLatch stopRequest) throws InterruptedException {
+        stopRequest.await();
     }
 
     @Override

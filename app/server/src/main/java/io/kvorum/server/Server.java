@@ -40,6 +40,7 @@ import io.kvorum.pki.Trust;
 import io.kvorum.secretsencryption.SecretsEncryption;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.failover.OutageReporter;
+import io.kvorum.server.health.BootCheck;
 import io.kvorum.server.health.HealthComponents;
 import io.kvorum.server.health.NodeChecks;
 import io.kvorum.server.health.ServerContext;
@@ -110,6 +111,7 @@ final class Server implements AutoCloseable {
 
     private final ServerStore store;
     private final NodeMonitor monitor;
+    private final BootCheck boot;
     private volatile @Nullable VirtualIps virtualIps;
     private Runnable rejectNewConnections = () -> {};
 
@@ -128,6 +130,10 @@ final class Server implements AutoCloseable {
         try {
             C2CompilerPriority.giveWay();
             monitor = parts.started("node checks", NodeChecks.ofServer(config));
+            boot = BootCheck.ofNode(config.dataDir());
+            if (config.runsAgent()) {
+                monitor.watch(boot::problems);
+            }
             parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
             storageVersion = new StorageVersion(config.serverDirectory());
             storageVersion.rejectNewer();
@@ -375,7 +381,8 @@ final class Server implements AutoCloseable {
         }
         @Nullable Kubelet kubelet = node == null ? null : node.startKubelet(certificates, serving);
         if (kubelet != null) {
-            KubeletStartup.addChecks(monitor, kubelet, config.node());
+            boot.follow(kubelet::hasStartingPods);
+            KubeletStartup.addChecks(monitor, kubelet, config.dataDir(), config.node());
             if (started != null) {
                 started.followProxyOf(kubelet);
             }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Runs a {@link Server}, and replaces it within this process to migrate to embedded etcd or to recover from damaged etcd data. Used by
  * one thread.
  */
-public final class ServerProcess implements AutoCloseable {
+public final class ServerProcess implements RunningNode {
     private static final Logger LOG = LoggerFactory.getLogger(ServerProcess.class);
 
     private final ServerConfig config;
@@ -45,6 +45,7 @@ public final class ServerProcess implements AutoCloseable {
      *
      * @throws OperatorError if the server can no longer serve, for example after its removal from the cluster
      */
+    @Override
     public void awaitStop(CountDownLatch stopRequest) throws InterruptedException {
         while (!stopRequest.await(Server.STORE_CHECK.toMillis(), TimeUnit.MILLISECONDS)) {
             ServerStore store = running.element().store();

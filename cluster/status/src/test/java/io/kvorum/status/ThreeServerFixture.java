@@ -1,6 +1,5 @@
 package io.kvorum.status;
 
-
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.task.TaskHealth;

@@ -120,6 +120,11 @@ public final class Kubelet implements AutoCloseable {
         network.checks().addTo(monitor);
     }
 
+    /** Returns true while one of this node's pods is not ready, whatever its stored status says. */
+    public boolean hasStartingPods() {
+        return network.checks().hasStartingPods();
+    }
+
     private static void createDirectories(KubeletConfig config) {
         try {
             Files.createDirectories(config.paths().pods());

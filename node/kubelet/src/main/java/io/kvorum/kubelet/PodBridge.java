@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the CNI configuration in step with the Node's pod CIDRs, and restores the bridge. Thread-safe. */
+/** Keeps the CNI configuration in step with the Node's pod CIDRs and the uplink's MTU, and restores the bridge. Thread-safe. */
 final class PodBridge implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PodBridge.class);
     private static final Pattern SUBNET = Pattern.compile("\"subnet\": *\"([^\"]+)\"");
@@ -49,7 +49,7 @@ final class PodBridge implements AutoCloseable {
                     repair.check(podCidrs);
                     node.get()
                             .map(this::podCidrsOf)
-                            .filter(cidrs -> !cidrs.equals(podCidrs))
+                            .filter(cidrs -> !cidrs.equals(podCidrs) || hasOtherMtu())
                             .ifPresent(this::write);
                 });
         context.onNodeChange(_ -> verify());
@@ -106,6 +106,15 @@ final class PodBridge implements AutoCloseable {
                 .setUp(cidrs.stream().map(IpNetwork::toString).toList());
         podCidrs = cidrs;
         return true;
+    }
+
+    private boolean hasOtherMtu() {
+        try {
+            return overlays.stream().mapToInt(OverlayConfig::podMtuBytes).min().orElse(configuredMtuBytes)
+                    != configuredMtuBytes;
+        } catch (EnvironmentFailed _) {
+            return false; // The node's address is missing for now.
+        }
     }
 
     private int mtuBytes() {

@@ -32,7 +32,6 @@ import io.kvorum.network.proxy.ProxyConfig;
 import io.kvorum.network.proxy.ServiceProxy;
 import io.kvorum.network.proxy.TrafficGate;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -99,7 +98,7 @@ final class PodNetworking implements AutoCloseable {
                         dnsConfig(),
                         context.clock()));
 
-        NetworkEvents events = parts.started("network events", new NetworkEvents(() -> {
+        NetworkEvents events = parts.started("network events", new NetworkEvents("network-events", () -> {
             overlays.forEach(NodeOverlay::verify);
             bridge.verify();
             dns.verify();
@@ -318,7 +317,7 @@ final class PodNetworking implements AutoCloseable {
                 network.clusterDomain(),
                 Stream.concat(network.clusterCidrs().stream(), network.serviceCidrs().stream())
                         .toList(),
-                Path.of(config.dnsResolvConf()));
+                config::dnsResolvConf);
     }
 
     private ProxyConfig proxyConfig(IpFamily family) {

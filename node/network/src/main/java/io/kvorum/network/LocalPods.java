@@ -196,6 +196,12 @@ public final class LocalPods {
         return isReported.get();
     }
 
+    /** Returns true while a pod that should run is not ready, or the pods have not been examined. */
+    public synchronized boolean hasStartingPods() {
+        return byUid.values().stream().anyMatch(state -> state.lastAddress().isPresent() && !state.isReady())
+                || (!isReported() && byUid.values().stream().noneMatch(State::isReady));
+    }
+
     /** Returns the state of a pod; empty if it is not known yet. */
     public synchronized Optional<State> find(ObjectKey name, String uid) {
         return Optional.ofNullable(byUid.get(uid))

@@ -3,6 +3,7 @@ package io.kvorum.cli.doctor;
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.server.config.HostInfo;
 import io.kvorum.server.config.NodeOptions;
+import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.Settings;
 import io.kvorum.server.health.ConfigurationCheck;
 import io.kvorum.server.health.ConfigurationCheck.Finding;
@@ -20,17 +21,29 @@ public final class ConfigurationReport {
 
     /** Prefers the installed services, which determine the next start, to a running node, and that to the configuration files alone. */
     public static List<Finding> ofThisHost() {
-        String unit = System.getenv("KVORUM_SERVICE_FILE");
-        List<Invocation> installed = unit == null
-                ? InstalledServices.find(ETC)
-                : InstalledServices.read(ETC, Path.of(unit)).stream().toList();
-        List<Invocation> nodes = installed.isEmpty() ? RunningNodes.find() : installed;
+        List<Invocation> nodes = nodes();
         if (!nodes.isEmpty()) {
             return nodes.stream().flatMap(node -> check(node).stream()).toList();
         }
         boolean hasFiles =
                 Files.exists(NodeSettings.CONFIG_FILE) || Files.exists(Path.of(NodeSettings.CONFIG_FILE + ".d"));
-        return hasFiles ? ofArguments(List.of()) : List.of();
+        return hasFiles ? ofArguments(List.of()) : ConfigurationCheck.ofDefaultServer();
+    }
+
+    private static List<Invocation> nodes() {
+        String unit = System.getenv("KVORUM_SERVICE_FILE");
+        List<Invocation> installed = unit == null
+                ? InstalledServices.find(ETC)
+                : InstalledServices.read(ETC, Path.of(unit)).stream().toList();
+        return installed.isEmpty() ? RunningNodes.find() : installed;
+    }
+
+    /** Returns the settings of this host's first node, or else those of the configuration files. */
+    public static Settings settings() {
+        return nodes().stream()
+                .findFirst()
+                .map(node -> node.settings(NodeSettings.CONFIG_FILE))
+                .orElseGet(() -> NodeSettings.read(OptionTable.server(), List.of()));
     }
 
     /** @param arguments flags, optionally after {@code server} or {@code agent} */
@@ -45,7 +58,7 @@ public final class ConfigurationReport {
         Settings settings = node.settings(NodeSettings.CONFIG_FILE);
         var redactor = new Redactor(NodeConfiguration.secrets(node, settings.get(NodeOptions.DATA_DIR)));
         var check = new ConfigurationCheck(settings, redactor::redact);
-        HostInfo host = NodeConfiguration.readOnlyHost();
+        HostInfo host = NodeConfiguration.readOnlyHost(settings);
         var source = new Finding(
                 ConfigurationCheck.Result.OK,
                 node.words().getFirst(),

@@ -127,7 +127,7 @@ record NodeConfiguration(Invocation invocation, LocalNode node, Map<String, Stri
     private static NodeConfiguration read(
             Invocation invocation, Settings settings, List<String> problems, Redactor redactor, Instant now) {
         if (invocation.isServer()) {
-            ServerConfig config = ServerConfigReader.read(settings, readOnlyHost());
+            ServerConfig config = ServerConfigReader.read(settings, readOnlyHost(settings));
             var server = new LocalNode.Server(DoctorSettings.profile(config), localUrl(config.listener()));
             var node = new LocalNode(
                     config.node().name(),
@@ -138,7 +138,7 @@ record NodeConfiguration(Invocation invocation, LocalNode node, Map<String, Stri
             return new NodeConfiguration(
                     invocation, node, problems.isEmpty() ? config.node().startAnnotations() : Map.of(), redactor);
         }
-        AgentConfig config = AgentConfigReader.read(settings, readOnlyHost());
+        AgentConfig config = AgentConfigReader.read(settings, readOnlyHost(settings));
         var node = new LocalNode(
                 config.node().name(),
                 new HostPlan(config.node().address(), config.dataDir(), null),
@@ -158,9 +158,9 @@ record NodeConfiguration(Invocation invocation, LocalNode node, Map<String, Stri
                 invocation.service(), invocation.process() != null, invocation.source(), problems, unsupported);
     }
 
-    static HostInfo readOnlyHost() {
-        HostInfo host = LocalHost.read();
-        return new HostInfo(host.hostName(), host.address(), NodeConfiguration::nodeId, host.addressOfInterface());
+    static HostInfo readOnlyHost(Settings settings) {
+        HostInfo host = LocalHost.read(settings);
+        return new HostInfo(host.hostName(), host.address(), NodeConfiguration::nodeId);
     }
 
     /** Reads the node ID. Unlike a starting node, this command must not create a missing ID. */

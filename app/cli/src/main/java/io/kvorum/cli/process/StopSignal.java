@@ -8,14 +8,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Exposes SIGTERM and SIGINT as a latch. Delays the exit of the process until it is closed, so that components can stop in order. */
+/**
+ * Exposes SIGTERM, SIGINT and restart requests as a latch. Delays the exit of the process until it is closed, so that components can stop
+ * in order.
+ */
 public final class StopSignal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StopSignal.class);
 
-    private final CountDownLatch asked = new CountDownLatch(1);
     private final CountDownLatch stopped = new CountDownLatch(1);
     /** The thread that starts the components, during startup. Guarded by this. */
     private @Nullable Thread starting;
+
+    /** Replaced for each restart, under this object's lock. */
+    private volatile CountDownLatch asked = new CountDownLatch(1);
+
+    private volatile boolean isExiting;
 
     public StopSignal() {
         // The signal runs this hook, and the process exits when it returns.
@@ -29,14 +36,32 @@ public final class StopSignal implements AutoCloseable {
         }));
     }
 
-    synchronized void ask() {
+    void ask() {
+        isExiting = true;
+        askRestart();
+    }
+
+    /** Stops the node like a signal, but {@link #resume} then succeeds. */
+    synchronized void askRestart() {
         asked.countDown();
         if (starting != null) {
             starting.interrupt();
         }
     }
 
-    /** Returns a latch that opens when the process receives a stop signal. */
+    /** Prepares the next start after a restart request. Returns false after a signal. */
+    synchronized boolean resume() {
+        if (!isExiting) {
+            asked = new CountDownLatch(1);
+        }
+        return !isExiting;
+    }
+
+    boolean isExiting() {
+        return isExiting;
+    }
+
+    /** Returns a latch that opens when the node must stop. */
     public CountDownLatch asked() {
         return asked;
     }
@@ -57,7 +82,9 @@ public final class StopSignal implements AutoCloseable {
             }
             // A failure caused by the interrupt is not an error.
             LOG.atDebug().setCause(e).log("startup was interrupted");
-            LOG.atInfo().log("received a stop signal during startup");
+            if (isExiting) {
+                LOG.atInfo().log("received a stop signal during startup");
+            }
             return Optional.empty();
         } finally {
             end();

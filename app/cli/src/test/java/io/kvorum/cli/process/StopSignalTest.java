@@ -41,6 +41,23 @@ class StopSignalTest {
     }
 
     @Test
+    void restartRequestInterruptsAStartupAndPermitsAnotherUnlessASignalHasArrived() {
+        try (var signal = new StopSignal()) {
+            assertThat(signal.start(() -> {
+                        signal.askRestart();
+                        return waitForOthers();
+                    }))
+                    .isEmpty();
+            assertThat(signal.resume()).isTrue();
+            assertThat(signal.asked().getCount()).isOne();
+
+            signal.ask();
+            signal.askRestart();
+            assertThat(signal.resume()).isFalse();
+        }
+    }
+
+    @Test
     void failedStartupReportsItsCause() {
         try (var signal = new StopSignal()) {
             assertThatThrownBy(() -> signal.start(() -> {

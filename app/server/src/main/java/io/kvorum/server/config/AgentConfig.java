@@ -1,5 +1,6 @@
 package io.kvorum.server.config;
 
+import io.kvorum.membership.node.JoiningNode;
 import io.kvorum.model.IpFamily;
 import io.kvorum.server.config.ServerConfig.NodeSettings;
 import java.net.URI;
@@ -33,6 +34,11 @@ public record AgentConfig(
 
     public Path agentDirectory() {
         return dataDir.resolve("agent");
+    }
+
+    public JoiningNode joiningNode() {
+        return new JoiningNode(
+                node.name(), node.addresses(), server, agentDirectory(), Path.of("/etc/rancher/node/password"));
     }
 
     /** Returns the configuration with the node's addresses in the IP families of these ranges. */

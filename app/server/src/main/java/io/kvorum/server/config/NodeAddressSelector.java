@@ -14,11 +14,13 @@ import java.util.stream.Stream;
  * @param interfaceName the value of {@code --flannel-iface}
  */
 public record NodeAddressSelector(List<String> configured, Optional<String> interfaceName, HostInfo host) {
+    /** Returns the addresses of {@code --node-ip}, one per IP family. */
+    public static List<String> configuredIn(Settings settings) {
+        return NetworkReader.lastOfEachFamily(settings.list(NodeOptions.NODE_IP));
+    }
+
     static NodeAddressSelector read(Settings settings, HostInfo host) {
-        var selector = new NodeAddressSelector(
-                NetworkReader.lastOfEachFamily(settings.list(NodeOptions.NODE_IP)),
-                settings.find(NodeOptions.FLANNEL_IFACE),
-                host);
+        var selector = new NodeAddressSelector(configuredIn(settings), settings.find(NodeOptions.FLANNEL_IFACE), host);
         selector.interfaceName.ifPresent(name -> selector.configured.stream()
                 .filter(address -> !selector.detect(IpFamily.of(address)).equals(Optional.of(address)))
                 .forEach(address -> settings.warning(
@@ -65,9 +67,7 @@ public record NodeAddressSelector(List<String> configured, Optional<String> inte
     }
 
     private Optional<String> detect(IpFamily family) {
-        return interfaceName.isPresent()
-                ? host.addressOfInterface().apply(interfaceName.get(), family)
-                : host.address().apply(family);
+        return host.address().apply(family);
     }
 
     private OperatorError missing(IpFamily family) {
@@ -76,7 +76,7 @@ public record NodeAddressSelector(List<String> configured, Optional<String> inte
                         "--flannel-iface %s: this host has no such network interface with an %s address; see `ip address`"
                                 .formatted(name, family))
                 .orElse(
-                        "this host has no %s address other than loopback; set --node-ip, or --cluster-cidr and --service-cidr of its family"
+                        "this host has no %s address other than loopback, bridges and VPNs; set --node-ip, or --cluster-cidr and --service-cidr of its family"
                                 .formatted(family)));
     }
 }

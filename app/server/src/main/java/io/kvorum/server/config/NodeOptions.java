@@ -55,7 +55,7 @@ public final class NodeOptions {
             NODE.flag("node-taint", LIST).help("Taints to register the node with, as key=value:effect");
     static final Option<String> NODE_IP = NODE.flag("node-ip", IP_ADDRESSES)
             .alias("i")
-            .computedDefault("the address of the default route's interface")
+            .computedDefault("the address of the previous interface, or else of the default route's")
             .help("IP address of this node, one per IP family");
     static final Option<String> NODE_EXTERNAL_IP =
             NODE.flag("node-external-ip", IP_ADDRESSES).help("External IP addresses of this node");
@@ -67,7 +67,7 @@ public final class NodeOptions {
             .variable("K3S_RESOLV_CONF")
             .computedDefault("the host's resolv.conf")
             .help("File with the upstream name servers for pods");
-    static final Option<String> FLANNEL_IFACE = NODE.flag("flannel-iface", STRING)
+    public static final Option<String> FLANNEL_IFACE = NODE.flag("flannel-iface", STRING)
             .help("Network interface to take the node IP from if --node-ip is not set");
     static final Option<String> FLANNEL_CONF =
             NODE.flag("flannel-conf", STRING).ignored().help("Custom flannel configuration file");
@@ -135,13 +135,14 @@ public final class NodeOptions {
             .defaultValue("/var/lib/rancher/credentialprovider/config.yaml")
             .check(ValueCheck.of(CredentialProviders::check))
             .help("Configuration file of image credential provider plugins");
-    static final Option<Boolean> PREFER_BUNDLED_BIN = RUNTIME.flag("prefer-bundled-bin", BOOLEAN)
-            .help("Use the bundled containerd, runc, CNI plugins and network tools even if the host has its own");
+    public static final Option<Boolean> PREFER_BUNDLED_BIN = RUNTIME.flag("prefer-bundled-bin", BOOLEAN)
+            .help(
+                    "Use the bundled network tools even if the host has its own, and the bundled containerd even if the node has run the host's");
     static final Option<Boolean> DOCKER = RUNTIME.flag("docker", BOOLEAN)
             .ignored()
             .help("Use Docker as the container runtime; run cri-dockerd and set --container-runtime-endpoint instead");
 
-    static final Option<Boolean> DEBUG =
+    public static final Option<Boolean> DEBUG =
             LOGGING.flag("debug", BOOLEAN).variable("K3S_DEBUG").help("Enable debug logging");
     static final Option<String> VERBOSITY = LOGGING.flag("v", STRING).ignored().help("Log verbosity");
     static final Option<String> VMODULE =

@@ -225,12 +225,14 @@ public record ServerConfig(
      * Settings of this host as a node.
      *
      * @param addresses at most one for each IP family, the primary one first
+     * @param hostName present if the name is derived from it
      * @param externalAddresses the addresses at which clients outside the cluster reach it
      * @param usesMirrorsAlone true if pulls never fall back from a mirror to its registry
      * @param startAnnotations Node annotations that record the flags and environment
      */
     public record NodeSettings(
             String name,
+            Optional<String> hostName,
             List<String> addresses,
             List<String> externalAddresses,
             List<NodeAddress> dnsNames,
@@ -266,6 +268,7 @@ public record ServerConfig(
         public NodeSettings withAddresses(List<String> others) {
             return new NodeSettings(
                     name,
+                    hostName,
                     others,
                     externalAddresses,
                     dnsNames,

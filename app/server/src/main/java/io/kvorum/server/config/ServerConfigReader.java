@@ -347,6 +347,7 @@ public final class ServerConfigReader {
         KubeletChecks.report(settings, name, addresses);
         return new NodeSettings(
                 name,
+                Optional.of(machine.hostName()).filter(_ -> !settings.isSet(NodeOptions.NODE_NAME)),
                 addresses,
                 settings.list(NodeOptions.NODE_EXTERNAL_IP),
                 dnsNames(),

@@ -103,7 +103,7 @@ public final class ServerOptions {
             .help("Start a multi-server cluster with embedded etcd; existing data is migrated to it");
     static final Option<Boolean> EDGE_FAILOVER = CLUSTER.flag("edge-failover", BOOLEAN)
             .help("Reschedule a failed node's pods within 10 seconds instead of 6 minutes; set it on all servers");
-    static final Option<Boolean> CLUSTER_RESET = CLUSTER.flag("cluster-reset", BOOLEAN)
+    public static final Option<Boolean> CLUSTER_RESET = CLUSTER.flag("cluster-reset", BOOLEAN)
             .variable("K3S_CLUSTER_RESET")
             .help("Make this server the only etcd member and exit; use it after quorum loss or to restore a snapshot");
     static final Option<String> CLUSTER_RESET_RESTORE_PATH = CLUSTER.flag("cluster-reset-restore-path", STRING)

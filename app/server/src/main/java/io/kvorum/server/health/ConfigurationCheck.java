@@ -4,6 +4,7 @@ import io.kvorum.controlplane.ApiSettings;
 import io.kvorum.ingress.TraefikValues;
 import io.kvorum.kubelet.registry.RegistriesFile;
 import io.kvorum.manifests.ManifestPreview;
+import io.kvorum.membership.node.NodeBootstrap;
 import io.kvorum.model.OperatorError;
 import io.kvorum.network.dns.ClusterDns;
 import io.kvorum.server.config.AgentConfig;
@@ -16,6 +17,7 @@ import io.kvorum.server.config.ServerConfigReader;
 import io.kvorum.server.config.Settings;
 import io.kvorum.server.config.catalogue.IgnoredSetting;
 import io.kvorum.server.config.catalogue.Impact;
+import io.kvorum.server.node.FirewallOpenings;
 import io.kvorum.server.node.KubeletStartup;
 import io.kvorum.server.node.Prerequisites;
 import java.io.IOException;
@@ -66,11 +68,24 @@ public final class ConfigurationCheck {
         attempt("configuration", () -> {
             AgentConfig config = AgentConfigReader.read(settings, host);
             checkNode(config.dataDir(), config.node());
+            findings.addAll(firewalls(FirewallOpenings.ofAgent(NodeBootstrap.lastSettings(config.joiningNode()))));
         });
         return withSettings();
     }
 
+    /** Returns the findings for a host that has no configuration yet. */
+    public static List<Finding> ofDefaultServer() {
+        return firewalls(FirewallOpenings.ofDefaultServer());
+    }
+
+    private static List<Finding> firewalls(FirewallOpenings openings) {
+        return openings.advice(Path.of("/")).entrySet().stream()
+                .map(firewall -> new Finding(Result.WARNING, firewall.getKey(), firewall.getValue()))
+                .toList();
+    }
+
     private void checkServer(ServerConfig config) {
+        findings.addAll(firewalls(FirewallOpenings.of(config)));
         attempt("configuration", () -> config.controlPlane().rejectInvalidComponentArguments());
         attempt("configuration", () -> ApiSettings.of(config.controlPlane()));
         attempt("configuration", () -> ApiSettings.tls(config.apiserverArguments()));

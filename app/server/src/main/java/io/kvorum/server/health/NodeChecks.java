@@ -2,10 +2,19 @@ package io.kvorum.server.health;
 
 import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.health.NodeMonitor.Schedule;
+import io.kvorum.model.health.NodeProblem;
+import io.kvorum.model.health.ProblemKind;
+import io.kvorum.pki.Pem;
+import io.kvorum.pki.PkiException;
 import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.host.LocalHost;
 import io.kvorum.status.node.HostMeasurements;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
 
 /** Creates the monitor of a node, with the checks that every host needs. Other components add their own. Stateless. */
 public final class NodeChecks {
@@ -16,14 +25,52 @@ public final class NodeChecks {
         if (DoctorSettings.storesData(config)) {
             HostMeasurements.addDatastoreTo(monitor, config.dataDir().resolve("server/db"));
         }
+        monitor.measure(
+                Schedule.every(Duration.ofMinutes(1)),
+                () -> futureAuthority(config, InstantSource.system().instant()));
         return monitor;
+    }
+
+    /** Kvorum's own clients tolerate such a CA, so nothing else shows it. */
+    private static List<NodeProblem> futureAuthority(ServerConfig config, Instant now) {
+        return authorities(config.serverDirectory().resolve("tls/server-ca.crt")).stream()
+                .limit(1)
+                .map(authority -> authority.getNotBefore().toInstant())
+                .filter(now::isBefore)
+                .map(start -> new NodeProblem(
+                                ProblemKind.CLOCK_SKEW,
+                                "the clock is before %s, when the cluster's CA becomes valid, so kubectl rejects the server"
+                                        .formatted(start))
+                        .warningIf(true))
+                .toList();
+    }
+
+    private static List<X509Certificate> authorities(Path file) {
+        try {
+            return Pem.certificates(file);
+        } catch (PkiException _) {
+            return List.of(); // The first start has not created it yet.
+        }
     }
 
     public static NodeMonitor ofHost(Path dataDir, ServerConfig.NodeSettings node) {
         var monitor = new NodeMonitor(System::nanoTime);
         HostMeasurements.addTo(monitor, dataDir);
         monitor.measure(Schedule.every(Duration.ofMinutes(1)), node.files()::check);
+        node.hostName()
+                .ifPresent(started -> monitor.measure(
+                        Schedule.every(Duration.ofMinutes(1)),
+                        () -> renaming(started, LocalHost.hostName(), node.name())));
         monitor.start();
         return monitor;
+    }
+
+    private static List<NodeProblem> renaming(String started, String present, String nodeName) {
+        return present.equals(started)
+                ? List.of()
+                : List.of(new NodeProblem(
+                        ProblemKind.RESTART_PENDING,
+                        "the host was renamed to %s, so the next start registers another Node, unless --node-name is %s"
+                                .formatted(present, nodeName)));
     }
 }

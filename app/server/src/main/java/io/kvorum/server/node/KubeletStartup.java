@@ -15,11 +15,16 @@ import io.kvorum.kubelet.containerd.ContainerdUnavailable;
 import io.kvorum.kubelet.containerd.NodePrograms;
 import io.kvorum.kubelet.containerd.PodNetwork;
 import io.kvorum.kubelet.containerd.RuntimeNetwork;
+import io.kvorum.kubelet.containerd.RuntimeOrigin;
+import io.kvorum.kubelet.linux.KernelDefaults;
 import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Version;
 import io.kvorum.model.health.NodeMonitor;
+import io.kvorum.model.health.NodeProblem;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.task.TaskRegistry;
+import io.kvorum.network.kernel.HostNetwork;
 import io.kvorum.network.overlay.FlannelSettings;
 import io.kvorum.network.overlay.OverlayConfig;
 import io.kvorum.network.proxy.ControlPlaneAccess;
@@ -65,7 +70,10 @@ public final class KubeletStartup {
      */
     public static NodeRuntime startRuntime(Path dataDir, NodeSettings node, RuntimeNetwork network) {
         NodePaths paths = paths(dataDir, node);
-        NodePrograms programs = programs(node.prefersBundledPrograms());
+        if (!kubeletSettings(node, paths).get(KubeletOptions.PROTECT_KERNEL_DEFAULTS)) {
+            new KernelDefaults(Path.of("/proc/sys")).apply();
+        }
+        NodePrograms programs = programs(dataDir, node);
         new Prerequisites(Path.of("/"), programs).logProblems();
         try {
             return NodeRuntime.start(new NodeRuntime.Plan(
@@ -84,8 +92,22 @@ public final class KubeletStartup {
         }
     }
 
-    static NodePrograms programs(boolean prefersBundled) {
-        return new NodePrograms(bundledPrograms(), prefersBundled);
+    static NodePrograms programs(Path dataDir, NodeSettings node) {
+        // The bundled containerd lacks these snapshotters.
+        boolean needsHostRuntime =
+                List.of("zfs", "aufs").contains(node.containers().snapshotter());
+        return needsHostRuntime && !node.prefersBundledPrograms()
+                ? new NodePrograms(bundledPrograms(), NodePrograms.Bundled.AS_FALLBACK)
+                : programs(dataDir, node.prefersBundledPrograms());
+    }
+
+    static NodePrograms programs(Path dataDir, boolean prefersBundled) {
+        NodePrograms.Bundled use = prefersBundled
+                ? NodePrograms.Bundled.ALL
+                : new RuntimeOrigin(NodePaths.under(dataDir)).isHost()
+                        ? NodePrograms.Bundled.AS_FALLBACK
+                        : NodePrograms.Bundled.RUNTIME;
+        return new NodePrograms(bundledPrograms(), use);
     }
 
     public static Path bundledPrograms() {
@@ -209,10 +231,25 @@ public final class KubeletStartup {
     }
 
     /** Adds the checks of a node that runs pods. */
-    public static void addChecks(NodeMonitor monitor, Kubelet kubelet, NodeSettings node) {
+    public static void addChecks(NodeMonitor monitor, Kubelet kubelet, Path dataDir, NodeSettings node) {
         kubelet.addChecksTo(monitor);
-        var host = new Prerequisites(Path.of("/"), programs(node.prefersBundledPrograms()));
+        var host = new Prerequisites(Path.of("/"), programs(dataDir, node));
         monitor.measure(NodeMonitor.Schedule.every(Duration.ofHours(6)), host::problems);
+        if (RuntimeStartup.endpoints(node.runtime()).runtime().isEmpty()) {
+            monitor.measure(NodeMonitor.Schedule.every(Duration.ofHours(6)), host::outdatedRuntime);
+        }
+        Duration interval = Duration.ofSeconds(20);
+        monitor.measure(NodeMonitor.Schedule.every(interval).confirmedFor(interval), () -> missingAddresses(node));
+    }
+
+    private static List<NodeProblem> missingAddresses(NodeSettings node) {
+        HostNetwork host = HostNetwork.read();
+        return node.addresses().stream()
+                .filter(address -> !host.isLocal(address))
+                .limit(1)
+                .map(address -> new NodeProblem(
+                        ProblemKind.NODE_ADDRESS_MISSING, "no network interface has the node's address " + address))
+                .toList();
     }
 
     private static Path distribution() {
@@ -273,8 +310,8 @@ public final class KubeletStartup {
                 clusterDomain,
                 clusterCidrs,
                 serviceCidrs,
-                nameServers.pods().toString(),
-                nameServers.clusterDns().toString(),
+                nameServers::pods,
+                nameServers::clusterDns,
                 flannel,
                 true,
                 true,

@@ -54,8 +54,8 @@ public final class Prerequisites {
         this.programs = programs;
     }
 
-    public static List<Finding> ofThisHost(boolean prefersBundledPrograms) {
-        Prerequisites host = new Prerequisites(Path.of("/"), KubeletStartup.programs(prefersBundledPrograms));
+    public static List<Finding> ofThisHost(Path dataDir, boolean prefersBundledPrograms) {
+        Prerequisites host = new Prerequisites(Path.of("/"), KubeletStartup.programs(dataDir, prefersBundledPrograms));
         return Stream.of(
                         List.of(user()),
                         host.programs(),
@@ -91,6 +91,25 @@ public final class Prerequisites {
                         ProblemKind.HOST_REQUIREMENT_MISSING,
                         "the kernel lacks %s: %s".formatted(finding.what(), finding.detail())))
                 .toList();
+    }
+
+    List<NodeProblem> outdatedRuntime() {
+        try {
+            return Stream.of(programs.containerd())
+                    .filter(runtime -> runtime.version().isOutdated())
+                    .map(runtime -> new NodeProblem(ProblemKind.RUNTIME_OUTDATED, outdated(runtime)))
+                    .toList();
+        } catch (ContainerdUnavailable _) {
+            return List.of(); // The node is then not Ready.
+        }
+    }
+
+    private static String outdated(ContainerdPrograms runtime) {
+        return "%s has version %d.%d, which is unsupported"
+                .formatted(
+                        runtime.containerd(),
+                        runtime.version().major(),
+                        runtime.version().minor());
     }
 
     /** Returns nothing if nft cannot be run, which {@link #programs} reports. */
@@ -133,9 +152,7 @@ public final class Prerequisites {
                                     .isEmpty()
                     ? SnapshotterTrial.failure(
                             node.containers().snapshotter(),
-                            KubeletStartup.programs(node.prefersBundledPrograms())
-                                    .containerd()
-                                    .containerd(),
+                            KubeletStartup.programs(dataDir, node).containerd().containerd(),
                             existing.resolve(
                                     ".overlay-trial-" + ProcessHandle.current().pid()))
                     : Optional.empty();
@@ -148,8 +165,12 @@ public final class Prerequisites {
         List<Finding> findings = new ArrayList<>();
         try {
             ContainerdPrograms runtime = programs.containerd();
-            findings.add(
-                    new Finding("containerd", Status.OK, runtime.containerd().toString()));
+            findings.add(new Finding(
+                    "containerd",
+                    runtime.version().isOutdated() ? Status.WARNING : Status.OK,
+                    runtime.version().isOutdated()
+                            ? outdated(runtime) + "; set --prefer-bundled-bin"
+                            : runtime.containerd().toString()));
             findings.add(
                     new Finding("CNI plugins", Status.OK, runtime.cniPlugins().toString()));
         } catch (ContainerdUnavailable failure) {
@@ -166,9 +187,7 @@ public final class Prerequisites {
     List<Finding> system() {
         List<Finding> findings = new ArrayList<>(cgroups());
         findings.addAll(modules());
-        Stream.of(appArmor(), seLinux(), firewalld(), ufw())
-                .flatMap(Optional::stream)
-                .forEach(findings::add);
+        Stream.of(appArmor(), seLinux(), cloudSetup()).flatMap(Optional::stream).forEach(findings::add);
         return findings;
     }
 
@@ -239,21 +258,12 @@ public final class Prerequisites {
                         + " sed -i 's/^SELINUX=enforcing/SELINUX=permissive/' /etc/selinux/config");
     }
 
-    /** Checks whether firewalld is running, by a link that systemd keeps for each running unit. */
-    private Optional<Finding> firewalld() {
+    /** It adds routing rules that override the pod network's routes. */
+    private Optional<Finding> cloudSetup() {
         return warnIf(
-                Files.isSymbolicLink(host.resolve("run/systemd/units/invocation:firewalld.service")),
-                "firewalld",
-                "blocks nodes and pods by default; run: firewall-cmd --permanent --add-port={6443,9345,2379-2380,10250}/tcp"
-                        + " --add-port={2380,8472}/udp && firewall-cmd --permanent --zone=trusted"
-                        + " --add-source={10.42.0.0/16,10.43.0.0/16} && firewall-cmd --reload");
-    }
-
-    private Optional<Finding> ufw() {
-        return warnIf(
-                KernelModules.read(host.resolve("etc/ufw/ufw.conf")).lines().anyMatch("ENABLED=yes"::equals),
-                "ufw",
-                "blocks other nodes by default; run: ufw allow 6443,9345,2379,2380,10250/tcp && ufw allow 2380,8472/udp");
+                Files.isSymbolicLink(host.resolve("etc/systemd/system/timers.target.wants/nm-cloud-setup.timer")),
+                "nm-cloud-setup",
+                "breaks the pod network; run: systemctl disable nm-cloud-setup.service nm-cloud-setup.timer && reboot");
     }
 
     private static Optional<Finding> warnIf(boolean applies, String what, String fix) {

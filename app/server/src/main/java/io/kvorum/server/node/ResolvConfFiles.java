@@ -4,21 +4,18 @@ import io.kvorum.files.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The resolv.conf files that list the upstream name servers.
- *
- * @param pods for pods that use the node's name servers; omits servers that only the node can reach
- * @param clusterDns for cluster DNS, which runs on the node and can reach all of them
- */
-public record ResolvConfFiles(Path pods, Path clusterDns) {
+/** Selects the files that list the upstream name servers, at each use, because a DHCP client writes them late. Thread-safe. */
+public final class ResolvConfFiles {
     private static final Logger LOG = LoggerFactory.getLogger(ResolvConfFiles.class);
 
     /** The second file lists systemd-resolved's upstream servers when the first names its loopback stub. */
@@ -28,37 +25,48 @@ public record ResolvConfFiles(Path pods, Path clusterDns) {
     /** The public name servers that K3s also uses. */
     private static final List<String> PUBLIC_SERVERS = List.of("nameserver 8.8.8.8", "nameserver 2001:4860:4860::8888");
 
+    private final List<Path> candidates;
+
+    /** Null if the only candidate is used whatever it lists. */
+    private final @Nullable Path substitute;
+
+    ResolvConfFiles(List<Path> candidates, @Nullable Path substitute) {
+        this.candidates = List.copyOf(candidates);
+        this.substitute = substitute;
+    }
+
     /**
-     * Returns the file from {@code --resolv-conf}, or else the host's.
+     * Uses the file from {@code --resolv-conf}, or else the host's.
      *
      * @param agentDirectory receives a file with public name servers if pods cannot use any of the host's files
      */
     public static ResolvConfFiles of(@Nullable Path given, Path agentDirectory) {
         return given == null
-                ? choose(MACHINE, agentDirectory.resolve("etc/resolv.conf"))
-                : new ResolvConfFiles(given, given);
+                ? new ResolvConfFiles(MACHINE, agentDirectory.resolve("etc/resolv.conf"))
+                : new ResolvConfFiles(List.of(given), null);
     }
 
-    static ResolvConfFiles choose(List<Path> candidates, Path substitute) {
-        for (Path candidate : candidates) {
-            List<String> servers = servers(candidate);
-            if (!servers.isEmpty() && servers.stream().allMatch(ResolvConfFiles::isReachedFromPods)) {
-                return new ResolvConfFiles(candidate, candidate);
-            }
-        }
-        Path own = candidates.stream()
-                .filter(candidate -> !servers(candidate).isEmpty())
-                .findFirst()
+    /** Returns the file for pods, which omits servers that only the node can reach. */
+    Path pods() {
+        return reachedFromPods().orElseGet(() -> substitute == null ? clusterDns() : write(substitute, clusterDns()));
+    }
+
+    /** Returns the file for cluster DNS, which runs on the node and can reach all servers. */
+    Path clusterDns() {
+        return reachedFromPods()
+                .or(() -> candidates.stream()
+                        .filter(file -> !servers(file).isEmpty())
+                        .findFirst())
                 .orElse(candidates.getFirst());
-        write(substitute, own);
-        LOG.atWarn()
-                .addKeyValue("files", candidates)
-                .addKeyValue("instead", "8.8.8.8")
-                .addKeyValue(
-                        "remedy",
-                        "add a non-loopback address of your name server to that file, or to a file passed with --resolv-conf")
-                .log("pods with dnsPolicy Default cannot reach any of this host's name servers");
-        return new ResolvConfFiles(substitute, own);
+    }
+
+    private Optional<Path> reachedFromPods() {
+        return candidates.stream()
+                .filter(file -> {
+                    List<String> servers = servers(file);
+                    return !servers.isEmpty() && servers.stream().allMatch(ResolvConfFiles::isReachedFromPods);
+                })
+                .findFirst();
     }
 
     private static List<String> servers(Path file) {
@@ -71,7 +79,7 @@ public record ResolvConfFiles(Path pods, Path clusterDns) {
 
     private static List<String> lines(Path file) {
         try {
-            return Files.readAllLines(file);
+            return Files.readAllLines(file, StandardCharsets.ISO_8859_1);
         } catch (IOException notThere) {
             return List.of();
         }
@@ -89,17 +97,26 @@ public record ResolvConfFiles(Path pods, Path clusterDns) {
         }
     }
 
-    /** Writes the substitute resolv.conf, with the host's search domains and options. */
-    private static void write(Path substitute, Path own) {
-        List<String> lines = new ArrayList<>(lines(own).stream()
-                .filter(line -> !line.strip().startsWith("nameserver"))
-                .toList());
-        lines.addAll(PUBLIC_SERVERS);
-        try {
-            Files.createDirectories(substitute.getParent());
-            AtomicFile.write(substitute, String.join("\n", lines) + "\n", "rw-r--r--");
-        } catch (IOException failure) {
-            throw new UncheckedIOException("cannot write " + substitute, failure);
+    /** Writes the substitute resolv.conf, with the host's search domains and options. A full disk leaves the previous one. */
+    private synchronized Path write(Path file, Path own) {
+        List<String> wanted = Stream.concat(
+                        lines(own).stream().filter(line -> line.matches("\\s*(search|options)\\s.*")),
+                        PUBLIC_SERVERS.stream())
+                .toList();
+        if (!wanted.equals(lines(file))) {
+            LOG.atWarn()
+                    .addKeyValue("files", candidates)
+                    .addKeyValue("instead", "8.8.8.8")
+                    .addKeyValue(
+                            "remedy",
+                            "add a non-loopback address of your name server to that file, or to a file passed with --resolv-conf")
+                    .log("pods with dnsPolicy Default cannot reach any of this host's name servers");
+            try {
+                AtomicFile.write(file, String.join("\n", wanted) + "\n", "rw-r--r--");
+            } catch (UncheckedIOException failure) {
+                LOG.atWarn().addKeyValue("file", file).setCause(failure).log("failed to write the pods' resolv.conf");
+            }
         }
+        return file;
     }
 }

@@ -69,7 +69,7 @@ public final class BundleRestore {
                         "--data-dir=" + dataDirectory),
                 environment,
                 new ConfigurationFiles(configFile));
-        return ServerConfigReader.read(settings, LocalHost.read());
+        return ServerConfigReader.read(settings, LocalHost.read(settings));
     }
 
     /** Returns the directories of a server's configuration and manifests. */

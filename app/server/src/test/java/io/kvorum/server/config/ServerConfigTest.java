@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.kvorum.datastore.SelectedDatastore;
+import io.kvorum.model.IpFamily;
 import io.kvorum.snapshot.s3.S3Settings;
 import io.kvorum.sql.endpoint.DatastoreFlags;
 import java.io.IOException;
@@ -156,14 +157,14 @@ class ServerConfigTest {
     }
 
     @Test
-    void nodeIpDefaultsToTheAddressOfTheFlannelInterface() {
-        assertThat(read(List.of("--flannel-iface", "eth1"), Map.of()).node().address())
-                .isEqualTo("10.0.0.7");
+    void nodeIpOverridesTheFlannelInterfaceAndAMissingInterfaceIsAnError() {
         assertThat(read(List.of("--flannel-iface", "eth1", "--node-ip", "10.9.0.7"), Map.of())
                         .node()
                         .address())
                 .isEqualTo("10.9.0.7");
-        assertThatThrownBy(() -> read(List.of("--flannel-iface", "eth9"), Map.of()))
+        var withoutAddress = new HostInfo("box", (IpFamily _) -> Optional.empty(), () -> "0123abcd");
+        assertThatThrownBy(() ->
+                        ServerConfigReader.read(settings(List.of("--flannel-iface", "eth9"), Map.of()), withoutAddress))
                 .hasMessageContaining("--flannel-iface eth9: this host has no such network interface");
     }
 
@@ -393,12 +394,7 @@ class ServerConfigTest {
 
     private ServerConfig read(List<String> arguments, Map<String, String> environment) {
         return ServerConfigReader.read(
-                settings(arguments, environment),
-                new HostInfo(
-                        "box",
-                        _ -> Optional.of("192.0.2.7"),
-                        () -> "0123abcd",
-                        (interfaceName, _) -> Optional.of("10.0.0.7").filter(_ -> interfaceName.equals("eth1"))));
+                settings(arguments, environment), new HostInfo("box", _ -> Optional.of("192.0.2.7"), () -> "0123abcd"));
     }
 
     @Test

@@ -33,7 +33,7 @@ class PrerequisitesTest {
     }
 
     private Prerequisites prerequisites() {
-        return new Prerequisites(host, new NodePrograms(host, host.resolve("bundle"), false));
+        return new Prerequisites(host, new NodePrograms(host, host.resolve("bundle"), NodePrograms.Bundled.RUNTIME));
     }
 
     private List<String> problems() {
@@ -100,16 +100,13 @@ class PrerequisitesTest {
     }
 
     @Test
-    void activeFirewallsAreReportedWithTheirCommands() throws IOException {
-        write("etc/ufw/ufw.conf", "ENABLED=yes\n");
+    void cloudSetupOfNetworkManagerIsAWarning() throws IOException {
         Files.createSymbolicLink(
-                Files.createDirectories(host.resolve("run/systemd/units")).resolve("invocation:firewalld.service"),
-                Path.of("1a2b"));
+                Files.createDirectories(host.resolve("etc/systemd/system/timers.target.wants"))
+                        .resolve("nm-cloud-setup.timer"),
+                Path.of("/usr/lib/systemd/system/nm-cloud-setup.timer"));
 
-        assertThat(problems())
-                .satisfiesExactly(
-                        firewalld -> assertThat(firewalld).contains("firewall-cmd --permanent"),
-                        ufw -> assertThat(ufw).contains("ufw allow"));
+        assertThat(problems()).singleElement().asString().contains("WARNING nm-cloud-setup", "systemctl disable");
     }
 
     @Test

@@ -20,7 +20,7 @@ class ResolvConfFilesTest {
     }
 
     private ResolvConfFiles choose(Path... candidates) {
-        return ResolvConfFiles.choose(List.of(candidates), directory.resolve("agent/etc/resolv.conf"));
+        return new ResolvConfFiles(List.of(candidates), directory.resolve("agent/etc/resolv.conf"));
     }
 
     @Test
@@ -28,7 +28,8 @@ class ResolvConfFilesTest {
         Path own = file("own", "search home.example\nnameserver 192.168.1.1\n");
         Path systemd = file("systemd", "nameserver 192.168.1.2\n");
 
-        assertThat(choose(own, systemd)).isEqualTo(new ResolvConfFiles(own, own));
+        assertThat(List.of(choose(own, systemd).pods(), choose(own, systemd).clusterDns()))
+                .containsOnly(own);
     }
 
     @Test
@@ -36,7 +37,8 @@ class ResolvConfFilesTest {
         Path stub = file("stub", "nameserver 127.0.0.53\noptions edns0 trust-ad\n");
         Path systemd = file("systemd", "nameserver 192.168.1.2\n");
 
-        assertThat(choose(stub, systemd)).isEqualTo(new ResolvConfFiles(systemd, systemd));
+        assertThat(List.of(choose(stub, systemd).pods(), choose(stub, systemd).clusterDns()))
+                .containsOnly(systemd);
     }
 
     /** For example, Pi-hole or dnsmasq on the node. Cluster DNS still queries it, and so resolves names that only it knows. */
@@ -58,5 +60,16 @@ class ResolvConfFilesTest {
 
         assertThat(choose(missing, directory.resolve("also missing")).clusterDns())
                 .isEqualTo(missing);
+    }
+
+    @Test
+    void nameServersOfALateLeaseReplaceThePublicOnes() throws IOException {
+        Path own = file("own", "");
+        ResolvConfFiles files = choose(own);
+        assertThat(files.pods()).content().contains("8.8.8.8");
+
+        file("own", "nameserver 192.168.1.1\n");
+
+        assertThat(files.pods()).isEqualTo(own);
     }
 }

@@ -288,6 +288,27 @@ public enum ProblemKind {
             "clock",
             "Synchronize all hosts with the same NTP server; a site without internet access needs its own.",
             "timedatectl set-ntp true"),
+    PODS_STARTING(
+            "PodsStarting",
+            WARNING,
+            REPORTED,
+            "service",
+            "Wait a minute. A workload that does not return is then reported with its cause.",
+            "kubectl get pods -A -o wide"),
+    NODE_ADDRESS_MISSING(
+            "NodeAddressMissing",
+            CRITICAL,
+            REPORTED,
+            "service",
+            "Check that host's cable and the DHCP server. If the host has a new address, correct or remove --node-ip.",
+            "ip address"),
+    RUNTIME_OUTDATED(
+            "RuntimeOutdated",
+            ADVICE,
+            REPORTED,
+            "service",
+            "Set --prefer-bundled-bin on that node, and restart its service. Its containers keep running.",
+            "k3s check-config"),
     HOST_REQUIREMENT_MISSING(
             "HostRequirementMissing",
             WARNING,

@@ -57,14 +57,16 @@ public record KubeletConfig(
         return new PodDns(
                 servers,
                 domain.isEmpty() ? network.clusterDomain() : domain,
-                limits.find(KubeletOptions.RESOLV_CONF).orElse(network.resolvConf()));
+                limits.find(KubeletOptions.RESOLV_CONF)
+                        .orElseGet(() -> network.resolvConf().get().toString()));
     }
 
     /** Returns the file for cluster DNS, which unlike pods needs name servers even if {@code resolv-conf} is empty. */
-    public String dnsResolvConf() {
+    public Path dnsResolvConf() {
         return limits.find(KubeletOptions.RESOLV_CONF)
                 .filter(file -> !file.isEmpty())
-                .orElse(network.dnsResolvConf());
+                .map(Path::of)
+                .orElseGet(network.dnsResolvConf());
     }
 
     /** Returns the files and directories of static pods. Earlier releases read only the default directory, so its pods keep running. */
@@ -135,8 +137,8 @@ public record KubeletConfig(
             String clusterDomain,
             List<String> clusterCidrs,
             List<String> serviceCidrs,
-            String resolvConf,
-            String dnsResolvConf,
+            Supplier<Path> resolvConf,
+            Supplier<Path> dnsResolvConf,
             Optional<FlannelSettings> overlay,
             boolean enforcesPolicies,
             boolean leadsServices,

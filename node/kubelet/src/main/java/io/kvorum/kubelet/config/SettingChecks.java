@@ -3,29 +3,14 @@ package io.kvorum.kubelet.config;
 import io.kvorum.kubelet.linux.Cgroups;
 import io.kvorum.kubelet.linux.CpuSet;
 import io.kvorum.kubelet.linux.CpuTopology;
+import io.kvorum.kubelet.linux.KernelDefaults;
 import io.kvorum.model.argument.UnsupportedValue;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** Checks kubelet settings against this host, without changing it. Each method throws {@link IllegalArgumentException}. Stateless. */
 public final class SettingChecks {
-    private static final SortedMap<String, String> KERNEL_DEFAULTS =
-            Collections.unmodifiableSortedMap(new TreeMap<>(Map.of(
-                    "vm.overcommit_memory", "1",
-                    "vm.panic_on_oom", "0",
-                    "kernel.panic", "10",
-                    "kernel.panic_on_oops", "1",
-                    "kernel.keys.root_maxkeys", "1000000",
-                    "kernel.keys.root_maxbytes", "25000000")));
-
     private SettingChecks() {}
 
     /** Returns true for the certificate and key that the node creates and renews itself, which CIS remediations name explicitly. */
@@ -71,25 +56,10 @@ public final class SettingChecks {
     }
 
     static void kernelDefaultsIn(Path sysctls) {
-        List<String> differences = new ArrayList<>();
-        KERNEL_DEFAULTS.forEach((name, expected) -> {
-            String actual = sysctl(sysctls.resolve(name.replace('.', '/')));
-            if (!actual.equals(expected)) {
-                differences.add("%s=%s (is %s)".formatted(name, expected, actual));
-            }
-        });
+        List<String> differences = new KernelDefaults(sysctls).differences();
         if (!differences.isEmpty()) {
             throw new IllegalArgumentException(
                     "set these kernel parameters in /etc/sysctl.d: " + String.join(", ", differences));
-        }
-    }
-
-    /** Reads through a buffer, because the kernel returns a sysctl's value only to the first read. */
-    private static String sysctl(Path file) {
-        try (var reader = Files.newBufferedReader(file)) {
-            return Objects.toString(reader.readLine(), "empty").strip();
-        } catch (IOException _) {
-            return "unreadable";
         }
     }
 }

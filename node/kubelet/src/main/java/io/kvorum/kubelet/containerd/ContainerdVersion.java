@@ -2,11 +2,12 @@ package io.kvorum.kubelet.containerd;
 
 import io.kvorum.process.Command;
 import io.kvorum.process.CommandFailed;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The version of a containerd binary. */
 public record ContainerdVersion(int major, int minor) {
@@ -15,9 +16,14 @@ public record ContainerdVersion(int major, int minor) {
     private static final Duration DEADLINE = Duration.ofMinutes(1);
 
     /** Returns the binary's version; empty if the binary does not run on this host. */
-    static Optional<ContainerdVersion> of(Path program) {
+    static Optional<ContainerdVersion> of(List<String> program) {
         try {
-            return parse(Command.of(DEADLINE, program.toString(), "--version").runOrThrow());
+            return parse(new Command(
+                            Stream.concat(program.stream(), Stream.of("--version"))
+                                    .toList(),
+                            "",
+                            DEADLINE)
+                    .runOrThrow());
         } catch (CommandFailed failure) {
             return Optional.empty();
         }
@@ -37,6 +43,11 @@ public record ContainerdVersion(int major, int minor) {
      */
     boolean hasTransferService() {
         return major >= 2;
+    }
+
+    /** Returns true for the versions that containerd's maintainers no longer support for this Kubernetes version. */
+    public boolean isOutdated() {
+        return major < 2;
     }
 
     /** Returns true from containerd 1.6 on, which introduced version 1 of the CRI. */

@@ -14,17 +14,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Selects the programs that a node runs: those installed on the host if they exist, otherwise the bundled ones. Programs that must have
- * the same version are selected together. Immutable.
+ * Selects the programs that a node runs, from the bundled ones and the host's. Programs that must have the same version are selected
+ * together. Immutable.
  */
 public final class NodePrograms {
     private static final String CONTAINERD = "containerd";
     private static final List<String> RUNTIME = List.of(CONTAINERD, "containerd-shim-runc-v2");
     private static final List<String> CNI_PLUGINS = List.of("bridge", "host-local", "loopback", "portmap");
+    private static final List<String> RUNC = List.of("runc");
     private static final List<String> NFT = List.of("nft");
     private static final Pattern NEWER_NFT = Pattern.compile("nftables v(1\\.[1-9]|[2-9])");
     private static final List<List<String>> TOOLS = List.of(
-            List.of("runc"),
+            RUNC,
             NFT,
             List.of("iptables", "iptables-save", "iptables-restore"),
             List.of("ip6tables", "ip6tables-save", "ip6tables-restore"),
@@ -43,18 +44,26 @@ public final class NodePrograms {
 
     private final Path host;
     private final Path bundle;
-    private final boolean prefersBundled;
+    private final Bundled bundled;
+
+    /** The bundled programs that precede those of the host. */
+    public enum Bundled {
+        ALL,
+        /** containerd, runc and the CNI plugins. The host's network tools match its firewall. */
+        RUNTIME,
+        AS_FALLBACK
+    }
 
     /** @param bundle the directory {@code programs} of the distribution */
-    public NodePrograms(Path bundle, boolean prefersBundled) {
-        this(Path.of("/"), bundle, prefersBundled);
+    public NodePrograms(Path bundle, Bundled bundled) {
+        this(Path.of("/"), bundle, bundled);
     }
 
     /** @param host the root of the host's file system */
-    public NodePrograms(Path host, Path bundle, boolean prefersBundled) {
+    public NodePrograms(Path host, Path bundle, Bundled bundled) {
         this.host = host;
         this.bundle = bundle;
-        this.prefersBundled = prefersBundled;
+        this.bundled = bundled;
     }
 
     /** @throws ContainerdUnavailable if neither the host nor the bundle has a program that a node needs */
@@ -64,8 +73,9 @@ public final class NodePrograms {
                 .filter(group ->
                         !OPTIONAL.contains(group.getFirst()) && select(group).isEmpty())
                 .forEach(group -> missing.add(group.getFirst()));
-        Optional<Path> plugins =
-                withAll(CNI_PLUGINS, candidates(CNI_DIRECTORIES, "cni")).findFirst();
+        Optional<Path> plugins = withAll(CNI_PLUGINS, candidates(CNI_DIRECTORIES, "cni", true))
+                .findFirst()
+                .map(this::runnable);
         if (plugins.isEmpty()) {
             missing.add("the CNI plugins " + String.join(", ", CNI_PLUGINS));
         }
@@ -74,17 +84,46 @@ public final class NodePrograms {
                     .formatted(String.join(", ", missing), bundle));
         }
         for (Path directory :
-                withAll(RUNTIME, candidates(PROGRAM_DIRECTORIES, "bin")).toList()) {
+                withAll(RUNTIME, candidates(PROGRAM_DIRECTORIES, "bin", true)).toList()) {
             Path containerd = directory.resolve(CONTAINERD);
             Optional<ContainerdVersion> version =
-                    ContainerdVersion.of(containerd).filter(ContainerdVersion::isSupported);
+                    ContainerdVersion.of(command(containerd)).filter(ContainerdVersion::isSupported);
             if (version.isPresent()) {
                 return new ContainerdPrograms(containerd, version.get(), ctrOf(directory), plugins.orElseThrow());
             }
         }
         throw new ContainerdUnavailable(
-                "this host has no containerd 1.6 or later, and the bundled one does not run (it needs glibc 2.34);"
-                        + " install containerd with your package manager, or upgrade the system");
+                "the containerd in %s does not run, and this host has no containerd 1.6 or later; install Kvorum again"
+                        .formatted(bundle));
+    }
+
+    /** The bundled containerd finds its dynamic linker only after {@link #linkInto}. */
+    private List<String> command(Path program) {
+        Path linker = bundle.resolve("lib/ld.so");
+        return isBundled(program) && Files.exists(linker)
+                ? List.of(
+                        linker.toString(),
+                        "--library-path",
+                        bundle.resolve("lib").toString(),
+                        program.toString())
+                : List.of(program.toString());
+    }
+
+    /** The bundled plugins need glibc 2.34. On an older host, scripts start them with the bundled one. */
+    private Path runnable(Path plugins) {
+        return !isBundled(plugins) || runs(plugins.resolve("loopback")) ? plugins : bundle.resolve("cni-wrappers");
+    }
+
+    private static boolean runs(Path program) {
+        try {
+            return Command.of(Duration.ofMinutes(1), program.toString()).run().succeeded();
+        } catch (CommandFailed _) {
+            return false;
+        }
+    }
+
+    public boolean isBundled(Path program) {
+        return program.startsWith(bundle);
     }
 
     /**
@@ -109,7 +148,7 @@ public final class NodePrograms {
 
     /**
      * Links the selected programs into {@code run/bin}, which is first in the PATH of this process and of containerd. Shims
-     * outlive upgrades, so they need a path that does not name a version. The bundled runc loads its libraries from
+     * outlive upgrades, so they need a path that does not name a version. The bundled runtime loads its libraries from
      * {@code run/lib}.
      */
     void linkInto(Path run, ContainerdPrograms runtime) throws IOException {
@@ -153,10 +192,12 @@ public final class NodePrograms {
     }
 
     private Optional<Path> select(List<String> group) {
-        Optional<Path> required =
-                prefersBundled && group.equals(NFT) ? onHost("nft").filter(NodePrograms::isNewerNft) : Optional.empty();
+        Optional<Path> required = bundled == Bundled.ALL && group.equals(NFT)
+                ? onHost("nft").filter(NodePrograms::isNewerNft)
+                : Optional.empty();
         return required.map(nft -> nft.resolveSibling(""))
-                .or(() -> withAll(group, candidates(PROGRAM_DIRECTORIES, "bin")).findFirst());
+                .or(() -> withAll(group, candidates(PROGRAM_DIRECTORIES, "bin", group.equals(RUNC)))
+                        .findFirst());
     }
 
     /** The bundled nft 1.0 can crash if any table of the host has a set that a later version has created. */
@@ -171,10 +212,12 @@ public final class NodePrograms {
         }
     }
 
-    private Stream<Path> candidates(List<String> ofHost, String ofBundle) {
+    private Stream<Path> candidates(List<String> ofHost, String ofBundle, boolean isRuntime) {
         Stream<Path> hosts = ofHost.stream().map(host::resolve);
-        Stream<Path> bundled = Stream.of(bundle.resolve(ofBundle));
-        return prefersBundled ? Stream.concat(bundled, hosts) : Stream.concat(hosts, bundled);
+        Stream<Path> own = Stream.of(bundle.resolve(ofBundle));
+        return bundled == Bundled.ALL || (bundled == Bundled.RUNTIME && isRuntime)
+                ? Stream.concat(own, hosts)
+                : Stream.concat(hosts, own);
     }
 
     private static Stream<Path> withAll(List<String> programs, Stream<Path> directories) {

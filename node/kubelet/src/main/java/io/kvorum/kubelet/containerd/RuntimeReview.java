@@ -3,6 +3,7 @@ package io.kvorum.kubelet.containerd;
 import io.kvorum.kubelet.config.NodePaths;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,7 +45,7 @@ public final class RuntimeReview {
     private static ContainerdVersion version(NodePaths paths) {
         return Optional.of(paths.programs().resolve("containerd"))
                 .filter(_ -> Files.exists(paths.containerdConfig().resolveSibling(ContainerdTemplate.VERSION_3)))
-                .flatMap(ContainerdVersion::of)
+                .flatMap(program -> ContainerdVersion.of(List.of(program.toString())))
                 .orElse(new ContainerdVersion(2, 0));
     }
 }

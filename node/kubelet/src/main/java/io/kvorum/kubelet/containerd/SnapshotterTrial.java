@@ -72,7 +72,7 @@ public final class SnapshotterTrial {
             }
             return OPTIONAL.contains(snapshotter) && !hasPlugin(containerd, snapshotter)
                     ? Optional.of(
-                            "%s has no %s snapshotter; install a containerd that has it, or use --snapshotter=native"
+                            "%s has no %s snapshotter; use --container-runtime-endpoint with a containerd that has it, or --snapshotter=native"
                                     .formatted(containerd, snapshotter))
                     : Optional.empty();
         } catch (IOException | UncheckedIOException | CommandFailed failure) {

@@ -54,8 +54,8 @@ public final class LabKubelet {
                         "cluster.local",
                         List.of("10.42.0.0/16"),
                         List.of("10.43.0.0/16"),
-                        "/etc/resolv.conf",
-                        "/etc/resolv.conf",
+                        () -> Path.of("/etc/resolv.conf"),
+                        () -> Path.of("/etc/resolv.conf"),
                         Optional.of(new FlannelSettings(OverlayConfig.Backend.VXLAN, false, false)),
                         true,
                         true,
@@ -81,7 +81,7 @@ public final class LabKubelet {
         NodeRuntime runtime = NodeRuntime.start(new NodeRuntime.Plan(
                 config.paths(),
                 // The lab links the CNI plugins into this directory if they are not installed.
-                new NodePrograms(Path.of("/usr/local/lib"), false),
+                new NodePrograms(Path.of("/usr/local/lib"), NodePrograms.Bundled.AS_FALLBACK),
                 Optional.empty(),
                 RuntimeNetwork.DEFAULT,
                 config.images().pauseImage(),

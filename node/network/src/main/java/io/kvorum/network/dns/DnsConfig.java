@@ -3,6 +3,7 @@ package io.kvorum.network.dns;
 import io.kvorum.model.IpFamily;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The settings of cluster DNS. Immutable.
@@ -11,14 +12,14 @@ import java.util.List;
  * @param families the families in which this node's server listens
  * @param domain such as {@code cluster.local}
  * @param ownRanges the pod and Service CIDRs, whose reverse lookups are never forwarded
- * @param resolvConf lists the upstream name servers
+ * @param resolvConf selects the file that lists the upstream name servers
  */
 public record DnsConfig(
         List<String> serviceAddresses,
         List<IpFamily> families,
         String domain,
         List<String> ownRanges,
-        Path resolvConf) {
+        Supplier<Path> resolvConf) {
     /** Leaves port 53 to the host. It is privileged, so that no user of the host can bind it while the node restarts. */
     public static final int LOCAL_PORT = 253;
 

@@ -3,15 +3,16 @@ package io.kvorum.network.dns;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,17 +23,17 @@ final class ResolvConf {
     private static final int DNS_PORT = 53;
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
-    private final Path file;
+    private final Supplier<Path> selection;
     private final Predicate<InetAddress> ourselves;
     private final InstantSource clock;
 
     private Instant looked = Instant.MIN;
-    private FileTime read = FileTime.fromMillis(-1);
+
     private @Nullable List<String> serverLines;
     private List<InetSocketAddress> servers = List.of();
 
-    ResolvConf(Path file, Predicate<InetAddress> ourselves, InstantSource clock) {
-        this.file = file;
+    ResolvConf(Supplier<Path> selection, Predicate<InetAddress> ourselves, InstantSource clock) {
+        this.selection = selection;
         this.ourselves = ourselves;
         this.clock = clock;
     }
@@ -47,16 +48,12 @@ final class ResolvConf {
     }
 
     private void look() {
+        Path file = selection.get();
         try {
-            FileTime changed = Files.getLastModifiedTime(file);
-            if (!changed.equals(read)) {
-                List<String> lines = Files.readAllLines(file).stream()
-                        .filter(line -> line.strip().startsWith("nameserver"))
-                        .toList();
-                read = changed;
-                if (lines.equals(serverLines)) {
-                    return; // DHCP clients rewrite the file at each renewal.
-                }
+            List<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
+                    .filter(line -> line.strip().startsWith("nameserver"))
+                    .toList();
+            if (!lines.equals(serverLines)) {
                 serverLines = lines;
                 servers = parse(lines);
                 LOG.atInfo()

@@ -23,16 +23,17 @@ public final class NetworkEvents implements AutoCloseable {
     private static final Duration DELAY = Duration.ofSeconds(1);
 
     private final Runnable listener;
-    private final BackgroundTask task = BackgroundTask.named("network-events")
-            .every(DELAY)
-            .backoff(NetworkDevice.CHECK_INTERVAL, NetworkDevice.CHECK_INTERVAL)
-            .expecting(KernelCallFailed.class)
-            .onPlatformThread()
-            .build(this::awaitChange);
+    private final BackgroundTask task;
 
     /** @param listener must not block */
-    public NetworkEvents(Runnable listener) {
+    public NetworkEvents(String taskName, Runnable listener) {
         this.listener = listener;
+        this.task = BackgroundTask.named(taskName)
+                .every(DELAY)
+                .backoff(NetworkDevice.CHECK_INTERVAL, NetworkDevice.CHECK_INTERVAL)
+                .expecting(KernelCallFailed.class)
+                .onPlatformThread()
+                .build(this::awaitChange);
     }
 
     public void start() {

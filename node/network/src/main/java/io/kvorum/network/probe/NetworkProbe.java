@@ -136,6 +136,7 @@ public final class NetworkProbe implements AutoCloseable {
         ProbeEndpoint current = endpoint;
         if (current != null
                 && current.attachment().podCidr().equals(podCidr)
+                && current.attachment().mtuBytes() == sources.mtuBytes().getAsInt()
                 && addresses.reserve(current.attachment().address())) {
             return Optional.of(current);
         }

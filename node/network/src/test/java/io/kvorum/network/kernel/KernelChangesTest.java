@@ -60,7 +60,7 @@ class KernelChangesTest {
         run("ip route add 198.51.100.0/24 dev one");
         run("ip neighbor add 192.0.2.2 lladdr 02:00:00:00:00:02 dev one");
         var calls = new Semaphore(0);
-        try (var events = new NetworkEvents(calls::release)) {
+        try (var events = new NetworkEvents("network-events", calls::release)) {
             events.start();
             calls.acquire();
             for (String removal : new String[] {

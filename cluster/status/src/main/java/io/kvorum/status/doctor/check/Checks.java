@@ -66,6 +66,8 @@ public final class Checks {
         List<String> removed = MemberChecks.nodesWithoutMember(facts.members(), facts.nodeList());
         return List.of(
                 ServiceCheck.judge(local.name(), local.service(), facts.localApi(), facts.status())
+                        .with(ServiceCheck.missingAddress(
+                                local.name(), facts.hosts().get(local.name())))
                         .with(facts.isSqliteDamaged() ? List.of(ServiceCheck.damagedSqlite(local.name())) : List.of()),
                 SettingsCheck.judge(
                         local.name(),

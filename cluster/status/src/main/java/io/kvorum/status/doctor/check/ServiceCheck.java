@@ -1,7 +1,11 @@
 package io.kvorum.status.doctor.check;
 
 import io.kvorum.status.doctor.facts.Fact;
+import io.kvorum.status.doctor.facts.HostFacts;
 import io.kvorum.status.doctor.facts.LocalNode;
+import io.kvorum.status.doctor.probe.HostProbe;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -44,6 +48,20 @@ final class ServiceCheck {
                         self,
                         "k3s status")));
         return result.build("the configuration is valid and %s is running".formatted(service.name()));
+    }
+
+    /** @param host null if it was not measured */
+    static List<Finding> missingAddress(String self, @Nullable Fact<HostFacts> host) {
+        return Stream.ofNullable(host)
+                .map(facts -> facts.flatMap(HostFacts::uplink).reason())
+                .filter(reason -> reason.contains(HostProbe.MISSING_ADDRESS))
+                .map(reason -> new Finding(
+                        Finding.Severity.ERROR,
+                        "on %s, %s".formatted(self, reason),
+                        "Check the cable and the DHCP server; the node continues by itself when it has an address. If the host has a new one, correct or remove --node-ip.",
+                        self,
+                        "ip address"))
+                .toList();
     }
 
     static Finding damagedSqlite(String self) {

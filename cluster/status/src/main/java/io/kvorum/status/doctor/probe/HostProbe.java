@@ -28,6 +28,9 @@ import java.util.stream.Stream;
 
 /** Measures this host's disks, memory and network interface. Stateless. */
 public final class HostProbe {
+    /** The start of the reason why the uplink is unknown on a host that has lost its address. */
+    public static final String MISSING_ADDRESS = "no network interface has the node IP ";
+
     private static final Duration LIMIT = Duration.ofSeconds(8);
     private static final Duration FIRST_SNAPSHOT_GRACE = Duration.ofMinutes(10);
     private static final Pattern SNAPSHOT_NAME = Pattern.compile("[^.].*-(\\d{9,11})(\\.zip)?");
@@ -75,7 +78,7 @@ public final class HostProbe {
     static HostFacts.Uplink uplink(String address) throws IOException {
         NetworkInterface device = NetworkInterface.getByInetAddress(InetAddress.ofLiteral(address));
         if (device == null) {
-            throw new IOException("no network interface has the node IP " + address);
+            throw new IOException(MISSING_ADDRESS + address);
         }
         return new HostFacts.Uplink(device.getName(), device.getMTU());
     }
