@@ -156,7 +156,7 @@ final class Operations {
         startAndVerify();
     }
 
-    /** Alternates between ctr and the images directory. Uses the bundled containerd on SQLite, and the host's on etcd. */
+    /** Alternates between ctr and the images directory. */
     void imageImport() throws IOException, InterruptedException {
         agentFlags = isEtcd ? List.of() : List.of("--prefer-bundled-bin");
         beginRound();

@@ -22,7 +22,20 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
         PARTIAL_PARTITION(2, false),
         FULL_DISK(1, false),
         CLOCK_JUMP(1, false),
+        /** Pods must keep working behind this firewall. */
         FINAL_REJECT(1, false),
+        /** All hosts lose power, and boot before the DHCP server. */
+        LATE_DHCP(3, true),
+        /** The same, and the DHCP server has forgotten its leases. */
+        NEW_LEASES(3, true),
+        /** A running host gets another address. */
+        NEW_LEASE(1, true),
+        SWITCH_OFF(3, false),
+        /** A host reboots while a device keeps sending datagrams to it. */
+        UDP_REBOOT(1, true),
+        FIREWALL_RELOAD(1, false),
+        /** Docker is installed, and the server restarts. */
+        DOCKER(1, true),
         INPUT_DROP(1, false),
         WRONG_MTU(1, false),
         NO_NFT_EXPRESSIONS(1, false),
@@ -39,7 +52,14 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
 
         /** Returns true for the faults that leave every server running and connected, so that only a health check finds them. */
         boolean isSilent() {
-            return compareTo(FINAL_REJECT) >= 0;
+            return compareTo(INPUT_DROP) >= 0;
+        }
+
+        /** Hosts with DHCP have no loop disks. */
+        boolean isPossible(boolean hasDhcp) {
+            return hasDhcp
+                    ? this != FULL_DISK && this != FILLING_DISK
+                    : compareTo(LATE_DHCP) < 0 || compareTo(DOCKER) > 0;
         }
     }
 
@@ -54,9 +74,15 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
         for (Kind kind : shuffled(List.of(Kind.values()), random)) {
             List<String> hosts = shuffled(kind.stopsServers ? stoppable : Site.HOSTS, random);
             if (hosts.size() >= kind.hostCount) {
-                int seconds = kind == Kind.POWER_ALL || kind.isSilent()
-                        ? SECONDS.getLast()
-                        : shuffled(SECONDS, random).getFirst();
+                int seconds = switch (kind) {
+                    case POWER_ALL, LATE_DHCP, NEW_LEASES -> SECONDS.getLast();
+                    // Without the switch, no notification of a longer outage could leave the site.
+                    case SWITCH_OFF, FINAL_REJECT -> 45;
+                    default ->
+                        kind.isSilent()
+                                ? SECONDS.getLast()
+                                : shuffled(SECONDS, random).getFirst();
+                };
                 Duration offset =
                         Duration.ofMinutes(shuffled(OFFSET_MINUTES, random).getFirst());
                 faults.add(new Fault(kind, hosts.subList(0, kind.hostCount), Duration.ofSeconds(seconds), offset));

@@ -1,13 +1,23 @@
 package io.kvorum.e2e.site;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvorum.e2e.fixture.Await;
 import io.kvorum.e2e.fixture.HostFault;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.LoopDisk;
 import java.time.Duration;
+import java.util.List;
 
-/** Applies faults to a site whose hosts have loop disks. */
-record FaultInjector(Lab lab, Site site, ServerClocks clocks) {
+/** Applies faults to a site whose hosts have loop disks or DHCP. */
+record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clocks) {
+    /** Debian's nftables.service flushes all rules. */
+    private static final String RELOAD = """
+            if systemctl -q is-active firewalld; then firewall-cmd --reload
+            elif grep -q ENABLED=yes /etc/ufw/ufw.conf; then ufw reload
+            else systemctl restart nftables; fi
+            """;
+
     void begin(Fault fault) {
         String host = fault.hosts().getFirst();
         switch (fault.kind()) {
@@ -22,6 +32,18 @@ record FaultInjector(Lab lab, Site site, ServerClocks clocks) {
             case FINAL_REJECT, INPUT_DROP, WRONG_MTU, NO_NFT_EXPRESSIONS ->
                 HostFault.valueOf(fault.kind().name()).begin(lab, host);
             case FILLING_DISK -> disk(host).fillExceptPercent(8);
+            case LATE_DHCP, NEW_LEASES -> {
+                site.powerOff(fault.hosts());
+                network.bootBeforeTheRouter();
+            }
+            case NEW_LEASE -> {
+                network.changeLease(host);
+                network.awaitLeases();
+            }
+            case SWITCH_OFF -> lab.setSwitch(false);
+            case UDP_REBOOT -> rebootUnderDatagrams(host);
+            case FIREWALL_RELOAD -> site.run(host, RELOAD);
+            case DOCKER -> installDocker(host);
         }
     }
 
@@ -41,7 +63,38 @@ record FaultInjector(Lab lab, Site site, ServerClocks clocks) {
             case FINAL_REJECT, INPUT_DROP, WRONG_MTU, NO_NFT_EXPRESSIONS ->
                 HostFault.valueOf(fault.kind().name()).end(lab, host);
             case CLOCK_JUMP -> clocks.setOffset(host, Duration.ZERO);
+            case LATE_DHCP, NEW_LEASES -> {
+                if (fault.kind() == Fault.Kind.NEW_LEASES) {
+                    fault.hosts().forEach(network::changeLease);
+                }
+                lab.setDhcp(true);
+                network.awaitLeases();
+            }
+            case SWITCH_OFF -> lab.setSwitch(true);
+            case NEW_LEASE, UDP_REBOOT, FIREWALL_RELOAD, DOCKER -> {}
         }
+    }
+
+    private void rebootUnderDatagrams(String host) {
+        try (var device = new UdpDevice(lab, host)) {
+            site.cluster().apply(host, device.manifest());
+            device.awaitDatagrams();
+            site.powerOff(List.of(host));
+            site.powerOn(List.of(host));
+            System.out.printf(
+                    "   datagrams arrive %d ms after the pods' start%n",
+                    device.awaitDatagrams().toMillis());
+        }
+        site.retry("delete", "daemonsets,services", "udp-514", "udp-30515", "--ignore-not-found");
+    }
+
+    private void installDocker(String host) {
+        List<String> processes = site.processes(host);
+        lab.equip(host, "docker");
+        site.restart(host);
+        assertThat(site.run(host, "readlink /run/k3s/bin/containerd /run/k3s/bin/runc"))
+                .doesNotContain("/usr/");
+        assertThat(site.processes(host)).containsAll(processes);
     }
 
     private LoopDisk disk(String host) {

@@ -25,7 +25,9 @@ public record ServerClocks(Lab lab) {
         String source = Lab.repository()
                 .resolve("tests/e2e/src/test/resources/clock-offset.c")
                 .toString();
-        String library = lab.disk("h1").resolveSibling("clock-offset.so").toString();
+        String library = Lab.repository()
+                .resolve("tests/e2e/target/clock-offset-" + lab.subnet() + ".so")
+                .toString();
         new Shell()
                 .run(Site.LIMIT, List.of("gcc", "-O2", "-shared", "-fPIC", "-o", library, source, "-ldl"))
                 .expectSuccess();

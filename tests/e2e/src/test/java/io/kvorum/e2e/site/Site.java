@@ -265,7 +265,7 @@ final class Site {
     void saveDiagnostics(String name, List<String> hosts) {
         Path directory = lab.keepLogs(name);
         String script = """
-                exec >"$1" 2>&1
+                exec 2>&1
                 set -x
                 date
                 timeout 30 "$0" status
@@ -276,14 +276,20 @@ final class Site {
                 nft list ruleset
                 """;
         for (String host : hosts) {
-            lab.exec(
-                    host,
-                    LIMIT,
-                    "sh",
-                    "-c",
-                    script,
-                    Distribution.program("k3s").toString(),
-                    directory.resolve(host + "/state.txt").toString());
+            String state = lab.exec(
+                            host,
+                            LIMIT,
+                            "sh",
+                            "-c",
+                            script,
+                            Distribution.program("k3s").toString())
+                    .out();
+            try {
+                Files.writeString(
+                        Files.createDirectories(directory.resolve(host)).resolve("state.txt"), state);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 }

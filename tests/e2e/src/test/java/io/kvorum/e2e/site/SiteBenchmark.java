@@ -41,6 +41,17 @@ class SiteBenchmark {
             new Drill("all-return", Drills::allReturn),
             new Drill("restore", Drills::snapshotIsRestored));
 
+    private record NetworkDrill(String name, Consumer<NetworkDrills> steps) {}
+
+    /** The last one adds an agent. */
+    private static final List<NetworkDrill> NETWORK_DRILLS = List.of(
+            new NetworkDrill("dhcp-late", NetworkDrills::dhcpIsLate),
+            new NetworkDrill("dhcp-renumbered", NetworkDrills::allGetNewAddresses),
+            new NetworkDrill("dhcp-server", NetworkDrills::addressOfAServerChanges),
+            new NetworkDrill("dhcp-switch", NetworkDrills::switchIsOff),
+            new NetworkDrill("dhcp-udp", NetworkDrills::nodeRebootsWhileADeviceSends),
+            new NetworkDrill("dhcp-agent", NetworkDrills::addressOfAnAgentChanges));
+
     @RegisterExtension
     private final Lab lab = new Lab("drill", "10.181.0", 4).withNetwork(NetworkShape.selected());
 
@@ -52,15 +63,22 @@ class SiteBenchmark {
         List<Drill> selected = DRILLS.stream()
                 .filter(drill -> ONLY.matcher(drill.name()).find())
                 .toList();
-        assertThat(selected)
-                .as("the selection from %s", DRILLS.stream().map(Drill::name).toList())
-                .isNotEmpty();
+        List<NetworkDrill> withDhcp = NETWORK_DRILLS.stream()
+                .filter(drill -> lab.network() == NetworkShape.IPV4
+                        && ONLY.matcher(drill.name()).find())
+                .toList();
+        assertThat(selected.size() + withDhcp.size())
+                .as(
+                        "the selection from %s and %s",
+                        DRILLS.stream().map(Drill::name).toList(),
+                        NETWORK_DRILLS.stream().map(NetworkDrill::name).toList())
+                .isPositive();
         table.remark("`./dev bench site` measures the outages that a client of three servers sees at the virtual IP.");
         table.remark("See the [method](../README.md#application-availability).");
         table.remark(
                 "The restart rows omit the DNS target: the lookups of a node's pods fail for as long as Kvorum restarts there.");
         Path results = Lab.repository()
-                .resolve(selected.equals(DRILLS) && RUNS >= 3 ? "tests/bench/results" : "target/results");
+                .resolve(ONLY.pattern().isEmpty() && RUNS >= 3 ? "tests/bench/results" : "target/results");
         String name = lab.network() == NetworkShape.IPV4
                 ? "site"
                 : "site-" + lab.network().name().toLowerCase(Locale.ROOT);
@@ -72,6 +90,12 @@ class SiteBenchmark {
                 lab.keepLogs("site-" + run);
                 lab.recreate();
             }
+        }
+        for (int run = 1; run <= RUNS && !withDhcp.isEmpty(); run++) {
+            lab.withDhcp(SiteNetwork.CLIENTS).recreate();
+            runWithDhcp(run, withDhcp);
+            table.write(results, name);
+            lab.keepLogs("site-dhcp-" + run);
         }
         System.out.println(Files.readString(results.resolve(name + ".md")));
         assertThat(failures).isEmpty();
@@ -89,6 +113,24 @@ class SiteBenchmark {
                 drill.steps().accept(new Drills(lab, site, client, table, onFailure));
             } catch (AssertionError | RuntimeException e) {
                 onFailure.accept(e.toString());
+                return;
+            }
+        }
+    }
+
+    private void runWithDhcp(int run, List<NetworkDrill> drills) {
+        var site = new Site(lab);
+        var network = new SiteNetwork(lab, site);
+        network.equipHosts();
+        site.startServers();
+        site.deploy();
+        site.awaitComplete();
+        for (NetworkDrill drill : drills) {
+            System.out.printf("== %s run %d: %s%n", InstantSource.system().instant(), run, drill.name());
+            try {
+                drill.steps().accept(new NetworkDrills(lab, site, network, table));
+            } catch (AssertionError | RuntimeException e) {
+                fail(site, "%s-%d".formatted(drill.name(), run), e.toString());
                 return;
             }
         }

@@ -28,8 +28,9 @@ class SiteSoak {
     private static final Duration LENGTH = Duration.ofMinutes(Integer.getInteger("site.minutes", 60));
     private static final long SEED = Long.getLong("site.seed", new Random().nextInt(Integer.MAX_VALUE));
     private static final Pattern ONLY = Pattern.compile(System.getProperty("site.only", ""), Pattern.CASE_INSENSITIVE);
-    private static final boolean IS_HARDENED =
-            Boolean.getBoolean("site.hardened") || (Boolean.getBoolean("site.alternate") && SEED % 2 == 1);
+    private static final boolean HAS_DHCP = Boolean.getBoolean("site.dhcp");
+    private static final boolean IS_HARDENED = !HAS_DHCP
+            && (Boolean.getBoolean("site.hardened") || (Boolean.getBoolean("site.alternate") && SEED % 2 == 1));
     private static final boolean IS_QUIET = Boolean.getBoolean("site.quiet");
     private static final boolean IS_BUSY = Boolean.getBoolean("site.busy");
     private static final Duration NOTIFIABLE = Duration.ofSeconds(90);
@@ -37,9 +38,11 @@ class SiteSoak {
     private static final Duration STABLE = Duration.ofSeconds(10);
 
     @RegisterExtension
-    private final Lab lab = (IS_HARDENED ? new Lab("hard", "10.182.1", 3) : new Lab("soak", "10.182.0", 3))
-            .withLoopDisks()
-            .withNetwork(IS_HARDENED ? NetworkShape.DUAL_WIREGUARD : NetworkShape.IPV4);
+    private final Lab lab = HAS_DHCP
+            ? new Lab("dsoak", "10.182.2", 3).withDhcp(SiteNetwork.CLIENTS)
+            : (IS_HARDENED ? new Lab("hard", "10.182.1", 3) : new Lab("soak", "10.182.0", 3))
+                    .withLoopDisks()
+                    .withNetwork(IS_HARDENED ? NetworkShape.DUAL_WIREGUARD : NetworkShape.IPV4);
 
     private final Site site = new Site(lab);
     private final HardenedSite hardened = new HardenedSite(lab, site);
@@ -52,15 +55,22 @@ class SiteSoak {
     @Test
     void applicationRecoversOutagesAreNotifiedAndUsageDoesNotGrow() throws IOException {
         System.out.printf(
-                "./dev soak --minutes %d --seed %d%s%n", LENGTH.toMinutes(), SEED, IS_HARDENED ? " --hardened" : "");
+                "./dev soak --minutes %d --seed %d%s%n",
+                LENGTH.toMinutes(), SEED, HAS_DHCP ? " --dhcp" : IS_HARDENED ? " --hardened" : "");
         assertThat(Fault.Kind.values()).as("the kinds that --only selects from").anyMatch(SiteSoak::isSelected);
         try (var receiver = new Receiver(lab)) {
-            var injector = new FaultInjector(lab, site, ServerClocks.install(lab, site.cluster()));
+            var network = new SiteNetwork(lab, site);
+            var injector = new FaultInjector(lab, site, network, ServerClocks.install(lab, site.cluster()));
             site.cluster().addFlag(receiver.flag());
             // By default, a node rejects pods for five minutes after its disk was full.
             site.cluster().addFlag("--kubelet-arg=eviction-pressure-transition-period=10s");
             if (IS_HARDENED) {
                 hardened.start();
+            } else if (HAS_DHCP) {
+                network.equipHosts();
+                site.startServers();
+                network.enableFirewall("h1", "ufw");
+                network.enableFirewall("h3", "firewalld");
             } else {
                 site.startServers();
             }
@@ -126,7 +136,15 @@ class SiteSoak {
     }
 
     private static boolean isSelected(Fault.Kind kind) {
-        return ONLY.matcher(kind.name()).find();
+        return kind.isPossible(HAS_DHCP) && ONLY.matcher(kind.name()).find();
+    }
+
+    /** The witness has no pod network that such a fault could break. */
+    private static boolean sparesTheWitness(Fault fault) {
+        return IS_HARDENED
+                && fault.kind().isSilent()
+                && fault.kind() != Fault.Kind.FILLING_DISK
+                && fault.hosts().contains("h3");
     }
 
     private void forEachFault(Consumer<Fault> action) {
@@ -136,7 +154,9 @@ class SiteSoak {
         List<Fault> round = Fault.round(random, Site.HOSTS);
         while (clock.instant().isBefore(end) && round.stream().map(Fault::kind).anyMatch(SiteSoak::isSelected)) {
             for (Fault fault : round) {
-                if (isSelected(fault.kind()) && clock.instant().isBefore(end)) {
+                if (isSelected(fault.kind())
+                        && !sparesTheWitness(fault)
+                        && clock.instant().isBefore(end)) {
                     action.accept(fault);
                 }
             }
