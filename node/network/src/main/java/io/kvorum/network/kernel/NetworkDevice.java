@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** A network interface as the kernel reported it; see rtnetlink(7). The methods read the current state. Thread-safe. */
-public record NetworkDevice(int index, boolean isUp, int mtuBytes, String mac) {
+public record NetworkDevice(int index, boolean isUp, boolean hasCarrier, int mtuBytes, String mac) {
     /** The interval at which the components check the state that {@link NetworkEvents} does not cover. */
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
@@ -25,6 +25,7 @@ public record NetworkDevice(int index, boolean isUp, int mtuBytes, String mac) {
     private static final int IFLA_MTU = 4;
     private static final int RTA_OIF = 4;
     private static final int IFF_UP = 1;
+    private static final int IFF_LOWER_UP = 0x10000;
     private static final int NUD_PERMANENT = 0x80;
     private static final int AF_BRIDGE = 7;
 
@@ -33,6 +34,7 @@ public record NetworkDevice(int index, boolean isUp, int mtuBytes, String mac) {
                 .map(link -> new NetworkDevice(
                         link.body().getInt(4),
                         (link.body().getInt(8) & IFF_UP) != 0,
+                        (link.body().getInt(8) & IFF_LOWER_UP) != 0,
                         link.number(IFLA_MTU),
                         link.attribute(ADDRESS)
                                 .map(HexFormat.ofDelimiter(":")::formatHex)

@@ -1,6 +1,7 @@
 package io.kvorum.network.virtualip;
 
 import io.kvorum.network.kernel.KernelCallFailed;
+import io.kvorum.network.kernel.NetworkDevice;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,14 +21,24 @@ final class HeldAddresses implements AutoCloseable {
     private final InterfaceAddresses kernel = new InterfaceAddresses();
     private final Map<InetAddress, Long> renewedAtMillis = new LinkedHashMap<>();
 
-    /** Adds or renews these addresses, and removes all others. */
-    void set(List<InetAddress> addresses, Interface device, long nowMillis) {
+    /**
+     * Adds or renews these addresses, and removes all others. An interface without a carrier gets none: NetworkManager removes its own
+     * address from it, would take a remaining one for a manual configuration, and would not ask for a lease again.
+     */
+    void set(List<InetAddress> wanted, Interface device, long nowMillis) {
+        boolean isDue = wanted.stream().anyMatch(address -> isDue(address, nowMillis));
+        List<InetAddress> addresses = isDue
+                        && NetworkDevice.find(device.name())
+                                .filter(NetworkDevice::hasCarrier)
+                                .isEmpty()
+                ? List.of()
+                : wanted;
         var released = new LinkedHashMap<>(renewedAtMillis);
         addresses.forEach(released::remove);
         released.keySet().forEach(address -> release(address, device));
         for (InetAddress address : addresses) {
             Long renewed = renewedAtMillis.get(address);
-            if (renewed == null || nowMillis - renewed >= RENEWAL_MILLIS) {
+            if (isDue(address, nowMillis)) {
                 kernel.lend(address, device.index(), LIFETIME_SECONDS);
                 renewedAtMillis.put(address, nowMillis);
             }
@@ -38,6 +49,11 @@ final class HeldAddresses implements AutoCloseable {
                         .log("this node holds the virtual IP address");
             }
         }
+    }
+
+    private boolean isDue(InetAddress address, long nowMillis) {
+        Long renewed = renewedAtMillis.get(address);
+        return renewed == null || nowMillis - renewed >= RENEWAL_MILLIS;
     }
 
     boolean contains(InetAddress address) {
