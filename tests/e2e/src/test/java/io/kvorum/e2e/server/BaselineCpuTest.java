@@ -66,7 +66,7 @@ final class BaselineCpuTest {
     void bundledProgramsStart() {
         String linker = "$home/programs/lib/ld.so --library-path $home/programs/lib $home/programs/";
 
-        assertThat(emulate("$home/programs/bin/containerd --version")).startsWith("containerd");
+        assertThat(emulate(linker + "bin/containerd --version")).startsWith("containerd");
         assertThat(emulate(linker + "bin/runc --version")).startsWith("runc version");
         assertThat(emulate(linker + "libexec/ip -V")).startsWith("ip utility");
     }

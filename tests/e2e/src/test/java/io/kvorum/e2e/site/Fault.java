@@ -78,6 +78,7 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
                     case POWER_ALL, LATE_DHCP, NEW_LEASES -> SECONDS.getLast();
                     // Without the switch, no notification of a longer outage could leave the site.
                     case SWITCH_OFF, FINAL_REJECT -> 45;
+                    case NEW_LEASE, UDP_REBOOT, DOCKER -> SECONDS.getFirst();
                     default ->
                         kind.isSilent()
                                 ? SECONDS.getLast()

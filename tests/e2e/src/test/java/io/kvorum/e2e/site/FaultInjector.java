@@ -36,14 +36,11 @@ record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clock
                 site.powerOff(fault.hosts());
                 network.bootBeforeTheRouter();
             }
-            case NEW_LEASE -> {
-                network.changeLease(host);
-                network.awaitLeases();
-            }
             case SWITCH_OFF -> lab.setSwitch(false);
-            case UDP_REBOOT -> rebootUnderDatagrams(host);
+
             case FIREWALL_RELOAD -> site.run(host, RELOAD);
-            case DOCKER -> installDocker(host);
+            // They act at the end, after which pods may have other addresses.
+            case NEW_LEASE, UDP_REBOOT, DOCKER -> {}
         }
     }
 
@@ -71,7 +68,13 @@ record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clock
                 network.awaitLeases();
             }
             case SWITCH_OFF -> lab.setSwitch(true);
-            case NEW_LEASE, UDP_REBOOT, FIREWALL_RELOAD, DOCKER -> {}
+            case NEW_LEASE -> {
+                network.changeLease(host);
+                network.awaitLeases();
+            }
+            case UDP_REBOOT -> rebootUnderDatagrams(host);
+            case DOCKER -> installDocker(host);
+            case FIREWALL_RELOAD -> {}
         }
     }
 
