@@ -65,7 +65,8 @@ public record S3Settings(Place place, Connection connection, Optional<Credential
 
         boolean hasBucketInPath() {
             boolean isAmazon = isPublic() || SPECIAL.matcher(endpoint).matches();
-            return lookup == Lookup.PATH || (lookup == Lookup.AUTO && !isAmazon);
+            boolean isAlibaba = endpoint.matches(".+\\.aliyuncs\\.com(:\\d+)?");
+            return lookup == Lookup.PATH || (lookup == Lookup.AUTO && !isAmazon && !isAlibaba);
         }
 
         URI address() {

@@ -28,6 +28,7 @@ class EndpointTest {
         "s3-fips.dualstack.us-east-1.amazonaws.com, https://backups.s3-fips.dualstack.us-east-1.amazonaws.com/a",
         "s3.dualstack.eu-west-1.amazonaws.com, https://backups.s3.dualstack.eu-west-1.amazonaws.com/a",
         // a third-party server hosted on AWS
+        "oss-cn-hangzhou.aliyuncs.com, https://backups.oss-cn-hangzhou.aliyuncs.com/a",
         "s3-minio-1.elb.eu-west-1.amazonaws.com, https://s3-minio-1.elb.eu-west-1.amazonaws.com/backups/a",
         "ec2-192-0-2-1.compute-1.amazonaws.com:9000, https://ec2-192-0-2-1.compute-1.amazonaws.com:9000/backups/a",
         "minio.example:9000, https://minio.example:9000/backups/a"
