@@ -45,9 +45,9 @@ final class AgentCommand implements Callable<Integer> {
             return 0;
         }
         Settings settings = NodeSettings.read(OptionTable.agent(), arguments);
-        new NodeProcess(settings, AgentCommand.class).run(host -> {
+        new NodeProcess(settings, AgentCommand.class).run(false, host -> {
             AgentConfig config = AgentConfigReader.read(settings, host);
-            return (tasks, stopRequest) -> Agent.start(config, tasks, stopRequest);
+            return (tasks, stopRequest, _) -> Agent.start(config, tasks, stopRequest);
         });
         return 0;
     }

@@ -58,9 +58,9 @@ final class ServerCommand implements Callable<Integer> {
         if (settings.isOn(ServerOptions.CLUSTER_RESET)) {
             reset(settings);
         } else {
-            new NodeProcess(settings, ServerCommand.class).run(host -> {
+            new NodeProcess(settings, ServerCommand.class).run(true, host -> {
                 ServerConfig config = ServerConfigReader.read(settings, host);
-                return (tasks, _) -> new ServerProcess(config, tasks);
+                return (tasks, _, awaitAddress) -> new ServerProcess(config, tasks, awaitAddress);
             });
         }
         return 0;

@@ -164,9 +164,17 @@ final class Server implements AutoCloseable {
         }
     }
 
-    /** Starts the components, and returns when the node is ready to run pods. After an exception, the caller closes the server. */
-    void start() throws InterruptedException {
+    /**
+     * Starts the components, and returns when the node is ready to run pods. After an exception, the caller closes the server.
+     *
+     * @param awaitAddress returns when the host has the node's address. What needs no network starts before, so that little remains to do
+     *     when a late DHCP server responds. Pods start afterwards, because they would fail without it and then back off.
+     */
+    void start(Runnable awaitAddress) throws InterruptedException {
         @Nullable ServerNode node = config.runsAgent() ? new ServerNode(config, parts, taskRegistry, clock) : null;
+        if (needsNetworkForStore()) {
+            awaitAddress.run();
+        }
         ServerFiles files = store.prepare();
         logProgress("loaded keys and certificates");
         if (config.roles().isWitness()) {
@@ -177,16 +185,24 @@ final class Server implements AutoCloseable {
                             files,
                             membership,
                             (keys, endpoint) -> listen(files.certificates(), keys, endpoint));
+            awaitAddress.run();
         } else {
             var plane = new ControlPlane(config.controlPlane(), files.certificates(), parts, taskRegistry, clock);
             ClusterMembership membership = openStore(files);
             Serving serving = startApi(plane, files, membership);
             logProgress("the API server is listening");
+            awaitAddress.run();
             startApiClients(plane, files.certificates(), serving, node);
         }
         // Closed first, so that leadership moves before the other components stop.
         parts.started("lead", store::handOverLeadership);
         logProgress("the server is ready");
+    }
+
+    private boolean needsNetworkForStore() {
+        return config.roles().usesRemoteEtcd()
+                || (datastore != null && datastore.isShared())
+                || !SelectedDatastore.hasLocalData(config.datastoreSettings());
     }
 
     private ClusterMembership openStore(ServerFiles files) throws InterruptedException {

@@ -26,17 +26,20 @@ public final class ServerProcess implements RunningNode {
 
     private final ServerConfig config;
     private final TaskRegistry tasks;
+    private final Runnable awaitAddress;
     /** The running server. Empty during a restart, so that the previous server's memory can be collected. */
     private final Queue<Server> running = new ArrayDeque<>(1);
 
     /**
      * Starts the server, and returns when the node is ready to run pods. An interrupt cancels the start.
      *
+     * @param awaitAddress returns when the host has the node's address
      * @throws OperatorError if startup fails; nothing is left running
      */
-    public ServerProcess(ServerConfig config, TaskRegistry tasks) {
+    public ServerProcess(ServerConfig config, TaskRegistry tasks, Runnable awaitAddress) {
         this.config = config;
         this.tasks = tasks;
+        this.awaitAddress = awaitAddress;
         running.add(start(new StartAttempt(null, () -> {}), null));
     }
 
@@ -102,9 +105,9 @@ public final class ServerProcess implements RunningNode {
         }
     }
 
-    private static void startComponents(Server server) {
+    private void startComponents(Server server) {
         try {
-            server.start();
+            server.start(awaitAddress);
         } catch (BindFailed e) {
             throw new OperatorError(String.valueOf(e.getMessage()), e);
         } catch (InterruptedException e) {

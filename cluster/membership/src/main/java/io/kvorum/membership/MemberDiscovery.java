@@ -65,24 +65,33 @@ public final class MemberDiscovery implements AutoCloseable {
                 .build(this::announce);
     }
 
-    /** Does nothing on a network without broadcast. */
+    /** Waits in the background for the member's address, and then does nothing on a network without broadcast. */
     public MemberDiscovery start() {
+        announcer.start();
+        return this;
+    }
+
+    private void findDestination() throws IOException {
+        NetworkInterface link = NetworkInterface.getByInetAddress(own.address().getAddress());
+        if (link == null) {
+            return;
+        }
         try {
-            Optional<InetAddress> broadcast = broadcast(own.address().getAddress());
-            if (broadcast.isEmpty()) {
-                LOG.atDebug()
-                        .addKeyValue("address", own.address())
-                        .log("member discovery is disabled: this address has no broadcast address");
-                return this;
+            Optional<InetAddress> broadcast = broadcast(link, own.address().getAddress());
+            if (broadcast.isPresent()) {
+                callInto(new InetSocketAddress(broadcast.get(), own.address().getPort()));
+                return;
             }
-            callInto(new InetSocketAddress(broadcast.get(), own.address().getPort()));
+            LOG.atDebug()
+                    .addKeyValue("address", own.address())
+                    .log("member discovery is disabled: this address has no broadcast address");
         } catch (IOException e) {
             LOG.atWarn()
                     .addKeyValue("reason", e.getMessage())
                     .log(
                             "failed to start member discovery; members will not find each other if all their addresses change");
         }
-        return this;
+        announcer.cancel();
     }
 
     /** @param place a broadcast address */
@@ -90,7 +99,6 @@ public final class MemberDiscovery implements AutoCloseable {
         destination = place;
         var _ = socket();
         receiver.start();
-        announcer.start();
     }
 
     /** Returns the receiving socket, and binds a new one if a failure has closed it. */
@@ -112,9 +120,8 @@ public final class MemberDiscovery implements AutoCloseable {
         return socket;
     }
 
-    private static Optional<InetAddress> broadcast(InetAddress address) throws IOException {
-        NetworkInterface link = NetworkInterface.getByInetAddress(address);
-        if (link == null || link.isLoopback()) {
+    private static Optional<InetAddress> broadcast(NetworkInterface link, InetAddress address) throws IOException {
+        if (link.isLoopback()) {
             return Optional.empty();
         }
         if (IpNetwork.of(address).family() == IpFamily.IPV6) {
@@ -146,7 +153,10 @@ public final class MemberDiscovery implements AutoCloseable {
     }
 
     private void announce() throws IOException {
-        if (leadership.get().leader() != null) {
+        if (destination == null) {
+            findDestination();
+        }
+        if (destination == null || announcer.isClosed() || leadership.get().leader() != null) {
             return;
         }
         byte[] bytes = own.sealed(secret);

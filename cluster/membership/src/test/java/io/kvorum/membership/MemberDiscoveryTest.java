@@ -96,7 +96,9 @@ class MemberDiscoveryTest {
         try (MemberDiscovery first = searching(1, atFirst);
                 MemberDiscovery second = searching(2, atSecond)) {
             first.callInto(place);
+            first.start();
             second.callInto(place);
+            second.start();
 
             assertThat(atFirst.poll(20, TimeUnit.SECONDS)).isEqualTo(new MemberId(2));
             assertThat(atSecond.poll(20, TimeUnit.SECONDS)).isEqualTo(new MemberId(1));
@@ -110,8 +112,10 @@ class MemberDiscoveryTest {
         try (MemberDiscovery first = searching(1, atFirst);
                 MemberDiscovery second = searching(2, new LinkedBlockingQueue<>())) {
             first.callInto(place);
+            first.start();
             first.closeSocket();
             second.callInto(place);
+            second.start();
 
             assertThat(atFirst.poll(20, TimeUnit.SECONDS)).isEqualTo(new MemberId(2));
         }

@@ -23,7 +23,8 @@ public final class NodeProcess {
 
     /** Starts a node whose configuration is valid. It must leave nothing running if it fails. */
     public interface Start {
-        RunningNode run(TaskRegistry tasks, CountDownLatch stopRequest);
+        /** @param awaitAddress returns when the host has the node's address */
+        RunningNode run(TaskRegistry tasks, CountDownLatch stopRequest, Runnable awaitAddress);
     }
 
     /** @param command names the logger of the configuration's warnings */
@@ -32,16 +33,20 @@ public final class NodeProcess {
         this.command = command;
     }
 
-    /** @param configure validates the settings for the host's present addresses */
-    public void run(Function<HostInfo, Start> configure) throws InterruptedException {
+    /**
+     * @param startsEarly true to start with the previous address while the host has none
+     * @param configure validates the settings for the node's addresses
+     */
+    public void run(boolean startsEarly, Function<HostInfo, Start> configure) throws InterruptedException {
         TaskRegistry tasks = TaskRegistry.install();
         Logging.start(settings.isOn(NodeOptions.DEBUG));
         try (var signal = new StopSignal();
                 var heap = new HeapSizeController(MappedFilePages::release).start();
-                var watch = new HostWatch(settings, signal::askRestart)) {
+                var watch = new HostWatch(settings, signal::askRestart, this::reportWait)) {
             do {
                 Optional<RunningNode> started =
-                        signal.start(() -> prepare(watch, configure).run(tasks, signal.asked()));
+                        signal.start(() -> prepare(configure.apply(watch.prepareStart(startsEarly)))
+                                .run(tasks, signal.asked(), watch::awaitAddress));
                 if (started.isPresent()) {
                     try (RunningNode node = started.get()) {
                         watch.nodeHasStarted();
@@ -57,8 +62,7 @@ public final class NodeProcess {
         }
     }
 
-    private Start prepare(HostWatch watch, Function<HostInfo, Start> configure) {
-        Start start = configure.apply(watch.awaitAddress(this::reportWait));
+    private Start prepare(Start start) {
         if (!hasStarted) {
             hasStarted = true;
             FirstStart.check(settings);

@@ -4,6 +4,7 @@ import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.health.NodeMonitor.Schedule;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
+import io.kvorum.network.kernel.HostNetwork;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
 import io.kvorum.server.config.ServerConfig;
@@ -27,13 +28,14 @@ public final class NodeChecks {
         }
         monitor.measure(
                 Schedule.every(Duration.ofMinutes(1)),
-                () -> futureAuthority(config, InstantSource.system().instant()));
+                () -> futureAuthority(
+                        config.serverDirectory(), InstantSource.system().instant()));
         return monitor;
     }
 
     /** Kvorum's own clients tolerate such a CA, so nothing else shows it. */
-    private static List<NodeProblem> futureAuthority(ServerConfig config, Instant now) {
-        return authorities(config.serverDirectory().resolve("tls/server-ca.crt")).stream()
+    static List<NodeProblem> futureAuthority(Path serverDirectory, Instant now) {
+        return authorities(serverDirectory.resolve("tls/server-ca.crt")).stream()
                 .limit(1)
                 .map(authority -> authority.getNotBefore().toInstant())
                 .filter(now::isBefore)
@@ -61,11 +63,23 @@ public final class NodeChecks {
                 .ifPresent(started -> monitor.measure(
                         Schedule.every(Duration.ofMinutes(1)),
                         () -> renaming(started, LocalHost.hostName(), node.name())));
+        Duration interval = Duration.ofSeconds(20);
+        monitor.measure(Schedule.every(interval).confirmedFor(interval), () -> missingAddresses(node));
         monitor.start();
         return monitor;
     }
 
-    private static List<NodeProblem> renaming(String started, String present, String nodeName) {
+    private static List<NodeProblem> missingAddresses(ServerConfig.NodeSettings node) {
+        HostNetwork host = HostNetwork.read();
+        return node.addresses().stream()
+                .filter(address -> !host.isLocal(address))
+                .limit(1)
+                .map(address -> new NodeProblem(
+                        ProblemKind.NODE_ADDRESS_MISSING, "no network interface has the node's address " + address))
+                .toList();
+    }
+
+    static List<NodeProblem> renaming(String started, String present, String nodeName) {
         return present.equals(started)
                 ? List.of()
                 : List.of(new NodeProblem(

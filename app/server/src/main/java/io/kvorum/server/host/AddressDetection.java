@@ -39,9 +39,11 @@ record AddressDetection(HostNetwork host, IpFamily family) {
     Optional<Choice> select(History history) {
         NodeInterface previous = history.previous().orElse(null);
         if (previous == null) {
-            return ofDefaultRoute()
+            List<String> certified = history.certified().get();
+            return certified(certified, host.tunnelLinks()::contains)
+                    .or(this::ofDefaultRoute)
                     .map(found -> new Choice(found, false))
-                    .or(() -> guess(history).map(found -> new Choice(found, isAnyInterfaceWaiting())));
+                    .or(() -> guess(certified).map(found -> new Choice(found, isAnyInterfaceWaiting())));
         }
         Optional<NodeInterface> kept = on(previous.name(), history.previous())
                 .filter(found -> previous.isSingleAddress() || !found.isSingleAddress() || isRouteSource(found))
@@ -87,10 +89,14 @@ record AddressDetection(HostNetwork host, IpFamily family) {
                 .findFirst();
     }
 
-    private Optional<NodeInterface> guess(History history) {
+    private Optional<NodeInterface> certified(List<String> certified, Predicate<String> isOnLink) {
         return candidates()
-                .filter(each -> history.certified().get().contains(each.address()))
-                .findFirst()
+                .filter(each -> isOnLink.test(each.name()) && certified.contains(each.address()))
+                .findFirst();
+    }
+
+    private Optional<NodeInterface> guess(List<String> certified) {
+        return certified(certified, _ -> true)
                 .or(() -> firstOn(this::leadsToSite))
                 .or(() -> firstOn(link -> link.kind().equals("dummy") && !isOfPods(link.name())));
     }

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits for the host's address before a node starts, and requests a restart of the node when that address changes or one of its programs
+ * Waits for the host's address while a node starts, and requests a restart of the node when that address changes or one of its programs
  * is removed. One thread starts the nodes and closes it.
  */
 public final class HostWatch implements AutoCloseable {
@@ -30,34 +30,74 @@ public final class HostWatch implements AutoCloseable {
     private final NodeAddresses addresses;
     private final ProgramLinks programs;
     private final Runnable restart;
+    private final Consumer<String> status;
     private final NetworkEvents events = new NetworkEvents("host-watch", this::check);
-
+    private final NonLocalBinding binding = new NonLocalBinding();
     /** Read once, so that a restart does not register another Node. */
     private @Nullable HostInfo host;
+    /** True while the node starts with an address that the host may not have. */
+    private volatile boolean isAssuming;
+    /** Kept across the restart that follows a wrong assumption. */
+    private OptionalLong waitStartNanos = OptionalLong.empty();
 
     private volatile OptionalLong confirmationNanos = OptionalLong.empty();
 
-    /** @param restart must not block */
-    public HostWatch(Settings settings, Runnable restart) {
+    /**
+     * @param restart must not block
+     * @param status receives each new description of what the node waits for
+     */
+    public HostWatch(Settings settings, Runnable restart, Consumer<String> status) {
         this.addresses = NodeAddresses.of(settings);
         this.programs = new ProgramLinks(NodePaths.under(settings.get(NodeOptions.DATA_DIR)));
         this.restart = restart;
+        this.status = status;
     }
 
     /**
-     * Waits without a timeout, because a router may stay off for any time.
+     * Returns the host for the next start of the node, which must call {@link #awaitAddress} before it uses the network.
      *
-     * @param status receives each new description of what the node waits for
+     * @param startsEarly true to return the previous address instead of waiting for it. Listeners can bind it.
      * @throws OperatorError if the thread is interrupted
      */
-    public HostInfo awaitAddress(Consumer<String> status) {
+    public HostInfo prepareStart(boolean startsEarly) {
         confirmationNanos = OptionalLong.empty();
         addresses.forget();
-        long startNanos = System.nanoTime();
+        isAssuming = startsEarly && host == null && addresses.assumePrevious() && binding.allow();
+        if (!isAssuming) {
+            addresses.forget();
+            waitForAddress();
+        }
+        if (host == null) {
+            host = LocalHost.with(addresses::take);
+            events.start();
+        }
+        return host;
+    }
+
+    /**
+     * Returns when the host has the addresses that the node is starting with.
+     *
+     * @throws OperatorError after it has requested a restart with other addresses, or if the thread is interrupted
+     */
+    public void awaitAddress() {
+        if (isAssuming) {
+            binding.close();
+            waitForAddress();
+            if (!addresses.isAsAssumed()) {
+                restart("the node has another address than before");
+                throw new OperatorError("the node's address has changed");
+            }
+            isAssuming = false;
+        }
+    }
+
+    /** Waits without a timeout, because a router may stay off for any time. */
+    private void waitForAddress() {
+        long startNanos = waitStartNanos.orElseGet(System::nanoTime);
+        waitStartNanos = OptionalLong.of(startNanos);
         Optional<String> reported = Optional.empty();
-        for (Optional<String> awaited = addresses.awaited(Duration.ZERO);
-                awaited.isPresent();
-                awaited = addresses.awaited(Duration.ofNanos(System.nanoTime() - startNanos))) {
+        Optional<String> awaited;
+        while ((awaited = addresses.awaited(Duration.ofNanos(System.nanoTime() - startNanos))).isPresent()) {
             if (!awaited.equals(reported)) {
                 reported = awaited;
                 status.accept("waiting for " + awaited.get());
@@ -73,20 +113,19 @@ public final class HostWatch implements AutoCloseable {
             }
         }
         reported.ifPresent(_ -> status.accept(""));
-        if (host == null) {
-            host = LocalHost.with(addresses::take);
-            events.start();
-        }
-        return host;
     }
 
     /** Call it when the node has started, and so owns the data directory. */
     public void nodeHasStarted() {
+        waitStartNanos = OptionalLong.empty();
         addresses.save(false);
         confirmationNanos = OptionalLong.of(System.nanoTime() + GUESS_CONFIRMATION.toNanos());
     }
 
     private void check() {
+        if (isAssuming) {
+            return;
+        }
         if (confirmationNanos.stream().anyMatch(due -> System.nanoTime() - due > 0)) {
             confirmationNanos = OptionalLong.empty();
             addresses.save(true);
@@ -94,14 +133,17 @@ public final class HostWatch implements AutoCloseable {
         addresses
                 .change()
                 .or(() -> programs.findRemoved().map(program -> program + " was removed"))
-                .ifPresent(reason -> {
-                    LOG.atWarn().addKeyValue("reason", reason).log("restarting the node; containers keep running");
-                    restart.run();
-                });
+                .ifPresent(this::restart);
+    }
+
+    private void restart(String reason) {
+        LOG.atWarn().addKeyValue("reason", reason).log("restarting the node; containers keep running");
+        restart.run();
     }
 
     @Override
     public void close() {
         events.close();
+        binding.close();
     }
 }

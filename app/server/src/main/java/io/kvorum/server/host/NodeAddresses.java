@@ -105,10 +105,38 @@ final class NodeAddresses {
         return detection.select(new AddressDetection.History(known, record::certifiedAddresses, isOverdue));
     }
 
+    /** Lets the node start with its previous addresses, if any of them is missing. Returns true if so. */
+    synchronized boolean assumePrevious() {
+        HostNetwork host = network.get();
+        previous.forEach((family, known) -> {
+            if (isMissing(host, known)) {
+                inUse.put(family, Optional.of(new Choice(known, false)));
+            }
+        });
+        return !inUse.isEmpty();
+    }
+
+    /** Returns true if a new start would select the addresses that are in use. Call it when none is awaited any more. */
+    synchronized boolean isAsAssumed() {
+        HostNetwork host = network.get();
+        inUse.keySet().removeIf(family -> family.first(configured).isPresent());
+        for (Map.Entry<IpFamily, Optional<Choice>> used : inUse.entrySet()) {
+            Optional<Choice> present = detect(host, used.getKey());
+            if (!addressOf(present).equals(addressOf(used.getValue()))) {
+                return false;
+            }
+            used.setValue(present);
+        }
+        return true;
+    }
+
+    private static Optional<String> addressOf(Optional<Choice> choice) {
+        return choice.map(chosen -> chosen.selected().address());
+    }
+
     /** Detects the address for a starting node, and returns the same one until {@link #change} has found another. */
     synchronized Optional<String> take(IpFamily family) {
-        return inUse.computeIfAbsent(family, _ -> detect(network.get(), family))
-                .map(choice -> choice.selected().address());
+        return addressOf(inUse.computeIfAbsent(family, _ -> detect(network.get(), family)));
     }
 
     /** Returns the address for a command that does not wait, such as a restore, or else the one that the node waits for. */
@@ -155,7 +183,7 @@ final class NodeAddresses {
     }
 
     private Optional<NodeInterface> successor(HostNetwork host, IpFamily family, Optional<Choice> used) {
-        Optional<String> address = used.map(choice -> choice.selected().address());
+        Optional<String> address = addressOf(used);
         return detect(host, family).map(Choice::selected).filter(next -> !address.equals(Optional.of(next.address())));
     }
 

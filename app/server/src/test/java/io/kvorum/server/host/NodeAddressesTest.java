@@ -18,8 +18,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +37,7 @@ class NodeAddressesTest {
     private final List<Link> links = new ArrayList<>(List.of(ethernet("eth0")));
     private final List<Address> addresses = new ArrayList<>();
     private final List<DefaultRoute> routes = new ArrayList<>();
+    private final Set<String> tunnels = new HashSet<>();
 
     @ParameterizedTest
     @CsvSource({
@@ -172,13 +175,43 @@ class NodeAddressesTest {
     void nodeOfAnEarlierReleaseKeepsItsBridgeWithoutAGateway() {
         links.add(new Link("br0", "bridge", true, false));
         add("br0", "10.0.0.8/24");
-        new LeafFiles(directory, "serving-kubelet")
-                .ensure(
-                        CertificateAuthority.create("ca", InstantSource.system()),
-                        LeafProfile.server("till", List.of("127.0.0.1", "10.0.0.8")),
-                        Instant.now());
+        certify("10.0.0.8");
 
         assertThat(start(node())).contains("10.0.0.8");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.8.0.2, 10.8.0.2", "10.0.0.7, 10.0.0.7", "172.18.0.1, 10.0.0.7"})
+    void nodeOfAnEarlierReleaseKeepsTheAddressOfAFullTunnelButNotAWrongGuess(String used, String expected) {
+        lease("eth0", "10.0.0.7/24");
+        links.add(new Link("wg0", "wireguard", false, false));
+        add("wg0", "10.8.0.2/32");
+        tunnels.add("wg0");
+        links.add(new Link("br-4f2a", "bridge", true, false));
+        add("br-4f2a", "172.18.0.1/16");
+        certify(used);
+
+        assertThat(start(node())).contains(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.0.0.7/24, true", "10.0.0.8/24, false"})
+    void startWithThePreviousAddressContinuesOnlyWithTheSameLease(String cidr, boolean continues) {
+        runOnceOnEth0AndReboot();
+        NodeAddresses node = node();
+
+        assertThat(node.assumePrevious()).isTrue();
+        assertThat(node.take(IpFamily.IPV4)).contains("10.0.0.7");
+        assertThat(node.awaited(SOON)).isPresent();
+        lease("eth0", cidr);
+
+        assertThat(node.awaited(SOON)).isEmpty();
+        assertThat(node.isAsAssumed()).isEqualTo(continues);
+    }
+
+    @Test
+    void newNodeAssumesNoAddress() {
+        assertThat(node().assumePrevious()).isFalse();
     }
 
     @Test
@@ -200,6 +233,14 @@ class NodeAddressesTest {
 
         assertThat(start(node())).contains("10.0.0.7");
         assertThat(file).hasContent("eth0 10.0.0.7/24");
+    }
+
+    private void certify(String address) {
+        new LeafFiles(directory, "serving-kubelet")
+                .ensure(
+                        CertificateAuthority.create("ca", InstantSource.system()),
+                        LeafProfile.server("till", List.of("127.0.0.1", address)),
+                        Instant.now());
     }
 
     private void runOnceOnEth0AndReboot() {
@@ -224,7 +265,7 @@ class NodeAddressesTest {
                 nodeIps,
                 Optional.ofNullable(flannelInterface),
                 new InterfaceRecord(directory),
-                () -> new HostNetwork(links, addresses, routes));
+                () -> new HostNetwork(links, addresses, routes, tunnels));
     }
 
     private void lease(String link, String cidr) {

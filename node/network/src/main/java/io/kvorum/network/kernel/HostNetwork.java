@@ -4,17 +4,21 @@ import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
  * The host's interfaces, addresses and default routes at one moment; see rtnetlink(7). Immutable.
  *
  * @param defaultRoutes those of the main table, the preferred one first
+ * @param tunnelLinks the interfaces that override these routes as a VPN client does: with another table, or with two /1 routes
  */
-public record HostNetwork(List<Link> links, List<Address> addresses, List<DefaultRoute> defaultRoutes) {
+public record HostNetwork(
+        List<Link> links, List<Address> addresses, List<DefaultRoute> defaultRoutes, Set<String> tunnelLinks) {
     private static final int IFLA_IFNAME = 3;
     private static final int IFLA_MASTER = 10;
     private static final int IFLA_LINKINFO = 18;
@@ -57,6 +61,7 @@ public record HostNetwork(List<Link> links, List<Address> addresses, List<Defaul
         links = List.copyOf(links);
         addresses = List.copyOf(addresses);
         defaultRoutes = List.copyOf(defaultRoutes);
+        tunnelLinks = Set.copyOf(tunnelLinks);
     }
 
     /** @throws KernelCallFailed if the kernel rejects a query */
@@ -65,6 +70,7 @@ public record HostNetwork(List<Link> links, List<Address> addresses, List<Defaul
         NetworkDevice.LINKS.dump(0, 0, "", entry -> links.put(entry.body().getInt(4), link(entry)));
         List<Address> addresses = new ArrayList<>();
         List<Map.Entry<Long, DefaultRoute>> routes = new ArrayList<>();
+        Set<String> tunnelLinks = new HashSet<>();
         for (IpFamily family : IpFamily.values()) {
             int code = NetworkDevice.code(family);
             // A kernel without the family responds with the objects of all others.
@@ -75,8 +81,10 @@ public record HostNetwork(List<Link> links, List<Address> addresses, List<Defaul
                 }
             });
             NetworkDevice.ROUTES.dump(code, 0, "", entry -> {
-                Link link = entry.body().get(0) == code && isDefault(entry) ? links.get(outputOf(entry)) : null;
-                if (link != null) {
+                Link link = entry.body().get(0) == code && coversInternet(entry) ? links.get(outputOf(entry)) : null;
+                if (link != null && !isDefault(entry)) {
+                    tunnelLinks.add(link.name());
+                } else if (link != null) {
                     Optional<String> hint = entry.address(RTA_PREFSRC).or(() -> entry.address(RTA_GATEWAY));
                     routes.add(Map.entry(
                             Integer.toUnsignedLong(entry.number(RTA_PRIORITY)),
@@ -88,7 +96,8 @@ public record HostNetwork(List<Link> links, List<Address> addresses, List<Defaul
         return new HostNetwork(
                 List.copyOf(links.values()),
                 addresses,
-                routes.stream().map(Map.Entry::getValue).toList());
+                routes.stream().map(Map.Entry::getValue).toList(),
+                tunnelLinks);
     }
 
     private static Link link(NetlinkQuery.Message entry) {
@@ -116,10 +125,12 @@ public record HostNetwork(List<Link> links, List<Address> addresses, List<Defaul
                                 && (own.isIpv4() || (entry.body().get(2) & UNSTABLE_IPV6) == 0)));
     }
 
+    private static boolean coversInternet(NetlinkQuery.Message route) {
+        return Byte.toUnsignedInt(route.body().get(1)) <= 1 && route.body().get(7) == RTN_UNICAST;
+    }
+
     private static boolean isDefault(NetlinkQuery.Message route) {
-        return route.body().get(1) == 0
-                && Byte.toUnsignedInt(route.body().get(4)) == RT_TABLE_MAIN
-                && route.body().get(7) == RTN_UNICAST;
+        return route.body().get(1) == 0 && Byte.toUnsignedInt(route.body().get(4)) == RT_TABLE_MAIN;
     }
 
     /** Returns the interface of the first next hop. */

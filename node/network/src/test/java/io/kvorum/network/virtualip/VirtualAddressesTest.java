@@ -120,6 +120,18 @@ class VirtualAddressesTest {
         await(() -> has(IPV4) && has(IPV6));
     }
 
+    @Test
+    void anInterfaceWithoutACarrierHoldsNoAddress() throws IOException {
+        due(IPV4);
+        await(() -> has(IPV4));
+
+        in("near", "ip", "link", "set", "eth0", "down");
+        await(() -> !has(IPV4));
+
+        in("near", "ip", "link", "set", "eth0", "up");
+        await(() -> has(IPV4));
+    }
+
     private void due(String addresses) throws IOException {
         driver.getOutputStream().write((addresses + "\n").getBytes(StandardCharsets.UTF_8));
         driver.getOutputStream().flush();

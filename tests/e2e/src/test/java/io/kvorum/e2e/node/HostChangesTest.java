@@ -80,6 +80,45 @@ class HostChangesTest {
     }
 
     @Test
+    void serverOpensItsApiBeforeItsLeaseAndStartsItsKubeletAfterIt() {
+        String address = LAB.address("h1");
+        int starts = occurrences(CLUSTER.log("h1"), "the server is ready");
+        CLUSTER.stop("h1");
+        onServer("ip -4 address flush dev eth0");
+
+        CLUSTER.startAgain("h1");
+
+        Await.until(
+                "the status of the waiting server",
+                LIMIT,
+                () -> CLUSTER.command("h1", "k3s", "status")
+                        .out()
+                        .contains("no network interface has the node's address " + address),
+                () -> CLUSTER.log("h1"));
+        assertThat(onServer("cat /proc/sys/net/ipv4/ip_nonlocal_bind").strip()).isEqualTo("0");
+        assertThat(occurrences(CLUSTER.log("h1"), "the server is ready")).isEqualTo(starts);
+
+        onServer("ip address add %s/24 dev eth0; ip route add default via %s.254".formatted(address, LAB.subnet()));
+
+        awaitAgentAt(LAB.address("h2"));
+        assertThat(CLUSTER.log("h1")).doesNotContain("restarting the node");
+    }
+
+    @Test
+    void tunnelAndNewPodsFollowTheMtu() {
+        for (int mtu : List.of(1400, 1500)) {
+            sh("ip link set eth0 mtu " + mtu);
+
+            Await.until(
+                    "the overlay's MTU for " + mtu,
+                    LIMIT,
+                    () -> sh("ip link show flannel.1").contains("mtu " + (mtu - 50))
+                            && sh("cat /var/lib/rancher/k3s/agent/etc/cni/net.d/*")
+                                    .contains("\"mtu\": " + (mtu - 50)));
+        }
+    }
+
+    @Test
     void datagramsOfASenderThatPrecedesItsServiceArrive() {
         try (var device = new UdpDevice(LAB, "h2")) {
             Await.until(
@@ -146,7 +185,7 @@ class HostChangesTest {
         Await.until(
                 "the replacement of the certificate",
                 LIMIT,
-                () -> log().split("replaced an expired certificate", -1).length > count,
+                () -> occurrences(log(), "replaced an expired certificate") >= count,
                 HostChangesTest::log);
         Await.until(
                 "a healthy cluster",
@@ -179,6 +218,14 @@ class HostChangesTest {
     private static void stopAgent() {
         LAB.kill("h2", SERVICE, "TERM");
         Await.until("the end of the agent", LIMIT, () -> !LAB.isRunning("h2", SERVICE));
+    }
+
+    private static int occurrences(String log, String message) {
+        return log.split(message, -1).length - 1;
+    }
+
+    private static String onServer(String script) {
+        return LAB.exec("h1", LIMIT, "sh", "-ec", script).expectSuccess();
     }
 
     private static String log() {

@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** One step of the soak test. Only {@link Kind#CLOCK_JUMP} uses the offset. */
+/** One step of the soak test. The offset is for {@link Kind#CLOCK_JUMP}, and for hosts that boot before the router. */
 record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffset) {
     enum Kind {
         POWER_ONE(1, true),

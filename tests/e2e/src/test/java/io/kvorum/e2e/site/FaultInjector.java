@@ -35,6 +35,10 @@ record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clock
             case LATE_DHCP, NEW_LEASES -> {
                 site.powerOff(fault.hosts());
                 network.bootBeforeTheRouter();
+                // Hosts without a battery get the time only from the network.
+                fault.hosts()
+                        .forEach(each ->
+                                clocks.setOffset(each, fault.clockOffset().abs().negated()));
             }
             case SWITCH_OFF -> lab.setSwitch(false);
 
@@ -66,6 +70,7 @@ record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clock
                 }
                 lab.setDhcp(true);
                 network.awaitLeases();
+                fault.hosts().forEach(each -> clocks.setOffset(each, Duration.ZERO));
             }
             case SWITCH_OFF -> lab.setSwitch(true);
             case NEW_LEASE -> {

@@ -39,7 +39,11 @@ public record ServerClocks(Lab lab) {
                 ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder()).putLong(offset.toSeconds());
         try {
             // The server has mapped the file, so it must not be truncated.
-            Files.write(lab.path(host, "/run/clock-offset"), seconds.array(), StandardOpenOption.WRITE);
+            Files.write(
+                    lab.path(host, "/run/clock-offset"),
+                    seconds.array(),
+                    StandardOpenOption.WRITE,
+                    StandardOpenOption.CREATE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,0 +1,43 @@
+package io.kvorum.server.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.model.health.NodeProblem;
+import io.kvorum.model.health.ProblemKind;
+import io.kvorum.pki.CertificateAuthority;
+import io.kvorum.pki.Pem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeChecksTest {
+    @Test
+    void clockBeforeTheAuthoritysValidityIsReported(@TempDir Path directory) throws IOException {
+        Instant now = Instant.parse("2027-03-01T12:00:00Z");
+        assertThat(NodeChecks.futureAuthority(directory, now)).isEmpty();
+        Files.writeString(
+                Files.createDirectory(directory.resolve("tls")).resolve("server-ca.crt"),
+                Pem.encode(CertificateAuthority.create("ca", InstantSource.fixed(now))
+                        .chain()));
+
+        assertThat(NodeChecks.futureAuthority(directory, now.minus(Duration.ofHours(26))))
+                .isEmpty();
+        assertThat(NodeChecks.futureAuthority(directory, now.minus(Duration.ofDays(2))))
+                .extracting(NodeProblem::kind)
+                .containsExactly(ProblemKind.CLOCK_SKEW);
+    }
+
+    @Test
+    void renamedHostIsToldHowToKeepItsNode() {
+        assertThat(NodeChecks.renaming("till", "till", "till")).isEmpty();
+        assertThat(NodeChecks.renaming("till", "office", "till-4f2a"))
+                .singleElement()
+                .asString()
+                .contains("renamed to office", "--node-name is till-4f2a");
+    }
+}
