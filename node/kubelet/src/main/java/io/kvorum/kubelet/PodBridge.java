@@ -109,22 +109,14 @@ final class PodBridge implements AutoCloseable {
     }
 
     private boolean hasOtherMtu() {
-        try {
-            return overlays.stream().mapToInt(OverlayConfig::podMtuBytes).min().orElse(configuredMtuBytes)
-                    != configuredMtuBytes;
-        } catch (EnvironmentFailed _) {
-            return false; // The node's address is missing for now.
-        }
+        return mtuBytes() != configuredMtuBytes;
     }
 
     private int mtuBytes() {
         try {
             return overlays.stream().mapToInt(OverlayConfig::podMtuBytes).min().orElse(DEFAULT_MTU_BYTES);
-        } catch (RuntimeException unknown) {
-            LOG.atWarn()
-                    .addKeyValue("reason", unknown.getMessage())
-                    .log("failed to detect the pod MTU, using the default");
-            return DEFAULT_MTU_BYTES;
+        } catch (EnvironmentFailed _) {
+            return configuredMtuBytes; // The node's address is missing for now.
         }
     }
 

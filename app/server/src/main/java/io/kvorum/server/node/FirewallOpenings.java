@@ -1,10 +1,12 @@
 package io.kvorum.server.node;
 
+import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.controlplane.EtcdApiStartup;
 import io.kvorum.kubelet.mirror.ImageMirror;
 import io.kvorum.membership.node.ClusterSettings;
 import io.kvorum.model.IpFamily;
+import io.kvorum.network.overlay.OverlayConfig;
 import io.kvorum.replication.VolumeSpec;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.host.ServerPorts;
@@ -42,7 +44,7 @@ public record FirewallOpenings(List<String> tcp, List<String> udp, List<String> 
                         Stream.concat(known.clusterCidrs().stream(), known.serviceCidrs().stream())
                                 .toList(),
                         known.sharesImages()))
-                .orElseGet(() -> ofNode("vxlan", List.of("10.42.0.0/16", "10.43.0.0/16"), false));
+                .orElseGet(() -> ofNode("vxlan", ClusterNetwork.STANDARD.allCidrs(), false));
     }
 
     public static FirewallOpenings ofDefaultServer() {
@@ -53,14 +55,13 @@ public record FirewallOpenings(List<String> tcp, List<String> udp, List<String> 
         List<String> tcp = new ArrayList<>(sharesImages ? texts(ImageMirror.PORT) : List.of());
         tcp.addAll(texts(KubeletStartup.KUBELET_PORT));
         tcp.add(VolumeSpec.Storage.FIRST_PORT + "-" + VolumeSpec.Storage.LAST_PORT);
-        List<String> udp = switch (flannelBackend) {
-            case "vxlan" -> texts(8472);
-            case "wireguard-native" ->
-                IpFamily.allOf(networks).stream()
-                        .map(family -> family.select("51820", "51821"))
-                        .toList();
-            default -> List.of();
-        };
+        List<String> udp = Stream.of(OverlayConfig.Backend.values())
+                .filter(backend -> flannelBackend.startsWith(backend.flannelName()))
+                .flatMapToInt(backend ->
+                        IpFamily.allOf(networks).stream().flatMapToInt(family -> backend.port(family).stream()))
+                .distinct()
+                .mapToObj(Integer::toString)
+                .toList();
         return new FirewallOpenings(tcp, udp, networks);
     }
 

@@ -50,15 +50,19 @@ public record KubeletConfig(
     /** @param hasBuiltInDns also true while the built-in server is the fallback of a cluster that disables it */
     public PodDns podDns(boolean hasBuiltInDns) {
         List<String> servers = limits.get(KubeletOptions.CLUSTER_DNS);
-        String domain = limits.get(KubeletOptions.CLUSTER_DOMAIN);
         if (servers.isEmpty()) {
             servers = network.withBuiltInDns(hasBuiltInDns).podDnsAddresses();
         }
         return new PodDns(
                 servers,
-                domain.isEmpty() ? network.clusterDomain() : domain,
+                clusterDomain(),
                 limits.find(KubeletOptions.RESOLV_CONF)
                         .orElseGet(() -> network.resolvConf().get().toString()));
+    }
+
+    public String clusterDomain() {
+        String domain = limits.get(KubeletOptions.CLUSTER_DOMAIN);
+        return domain.isEmpty() ? network.clusterDomain() : domain;
     }
 
     /** Returns the file for cluster DNS, which unlike pods needs name servers even if {@code resolv-conf} is empty. */

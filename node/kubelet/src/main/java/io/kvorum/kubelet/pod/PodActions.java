@@ -135,7 +135,7 @@ final class PodActions {
     }
 
     private PodSandboxConfig sandboxConfig(Pod pod, int attempt) {
-        String domain = environment.config().podDns().domain();
+        String domain = environment.config().clusterDomain();
 
         PodSandboxConfig.Builder config =
                 new SandboxSpec(pod).config(attempt, environment.paths(), dns(pod), domain).toBuilder();
@@ -254,7 +254,7 @@ final class PodActions {
                             pod,
                             addresses,
                             spec.hostname(),
-                            spec.domainName(environment.config().podDns().domain()));
+                            spec.domainName(environment.config().clusterDomain()));
             if (!Files.exists(file)
                     || Files.size(file) != text.getBytes(StandardCharsets.UTF_8).length
                     || !text.equals(new String(Files.readAllBytes(file), StandardCharsets.UTF_8))) {

@@ -35,7 +35,7 @@ final class Configz {
                 .put("port", config.listener().port())
                 .put("healthzPort", config.limits().get(KubeletOptions.HEALTHZ_PORT))
                 .put("healthzBindAddress", config.limits().get(KubeletOptions.HEALTHZ_BIND_ADDRESS))
-                .put("clusterDomain", config.podDns().domain());
+                .put("clusterDomain", config.clusterDomain());
         config.podDns().servers().forEach(settings.putArray("clusterDNS")::add);
         IsolationSettings isolation = config.limits().isolation();
         settings.put("resolvConf", config.podDns().resolvConf())

@@ -2,6 +2,7 @@ package io.kvorum.network.overlay;
 
 import io.kvorum.model.IpFamily;
 import java.nio.file.Path;
+import java.util.OptionalInt;
 
 /**
  * The settings of the overlay network for one IP family. Immutable.
@@ -30,6 +31,15 @@ public record OverlayConfig(
         /** Returns the name used in flannel's annotations. */
         public String flannelName() {
             return flannelName;
+        }
+
+        /** Returns the UDP port of the tunnel, if there is one. */
+        public OptionalInt port(IpFamily family) {
+            return switch (this) {
+                case VXLAN -> OptionalInt.of(VxlanDevice.PORT);
+                case HOST_GATEWAY -> OptionalInt.empty();
+                case WIREGUARD -> OptionalInt.of(family.select(WireGuardDevice.IPV4_PORT, WireGuardDevice.IPV6_PORT));
+            };
         }
 
         /** The encapsulation overhead of each packet. */

@@ -21,8 +21,8 @@ final class WireGuardDevice {
     private static final Logger LOG = LoggerFactory.getLogger(WireGuardDevice.class);
     private static final Duration DEADLINE = Duration.ofSeconds(20);
 
-    private static final int IPV4_PORT = 51820;
-    private static final int IPV6_PORT = 51821;
+    static final int IPV4_PORT = 51820;
+    static final int IPV6_PORT = 51821;
 
     /** A session ends this long after its handshake. */
     private static final long SESSION_SECONDS = 180;
