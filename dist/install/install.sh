@@ -21,6 +21,7 @@
 #   INSTALL_K3S_SYMLINK         skip, or force to replace commands named kubectl, crictl, ctr, etcdctl
 #   INSTALL_K3S_SKIP_ENABLE, INSTALL_K3S_SKIP_START, INSTALL_K3S_FORCE_RESTART   true or false; SKIP_ENABLE implies
 #                               SKIP_START
+#   INSTALL_K3S_SKIP_SELINUX_RPM  true: do not add Kvorum's module to Debian's SELinux policy
 #
 # If /etc/rancher/k3s/release-key.pem exists, a download must have a signature of that public key. The script of a
 # signed release creates this file unless it exists.
@@ -446,9 +447,8 @@ write_systemd_unit() {
   write_file 644 "$unit" <<UNIT
 [Unit]
 Description=Kvorum, a highly available Kubernetes for the edge
-Wants=network-online.target
-# At shutdown the service stops its pods, which needs the network and D-Bus.
-After=network-online.target dbus.service
+# At shutdown the service stops its pods, which needs the network and D-Bus. At boot it waits for its address by itself.
+After=network.target dbus.service
 
 [Install]
 WantedBy=multi-user.target
@@ -524,6 +524,25 @@ UNIT
 UNIT
 }
 
+# Debian's policy runs the service in the unconfined domain initrc_t, which it does not allow to start containers. It also denies
+# containers the capabilities that a runtime gives them by default.
+install_selinux_module() {
+  [ "${INSTALL_K3S_SKIP_SELINUX_RPM:-}" != true ] && [ -e /sys/fs/selinux/enforce ] || return 0
+  grep -qsx SELINUXTYPE=default /etc/selinux/config || return 0
+  info "installing the SELinux module kvorum"
+  write_file 600 /run/kvorum.cil <<'POLICY'
+(allow initrc_t container_domain (process (transition)))
+(allow initrc_t container_domain (process2 (nnp_transition nosuid_transition)))
+(allow container_domain initrc_t (fd (use)))
+(allow container_domain initrc_t (fifo_file (append getattr ioctl open read setattr write)))
+(allow container_domain initrc_t (process (sigchld)))
+(allow container_t self (capability
+  (audit_write chown dac_override fowner fsetid kill net_bind_service net_raw setfcap setgid setpcap setuid sys_chroot)))
+POLICY
+  as_root env PATH="$PATH:/usr/sbin" semodule -i /run/kvorum.cil || warn "the module was rejected; with --selinux, containers will not start"
+  as_root rm /run/kvorum.cil
+}
+
 write_removers() {
   [ "${INSTALL_K3S_BIN_DIR_READ_ONLY:-}" != true ] || return 0
   write_file 755 "$bin/k3s-killall.sh" <<'KILLALL'
@@ -588,6 +607,7 @@ link_tools
 write_environment
 if [ "$init" = systemd ]; then write_systemd_unit; else write_openrc_unit; fi
 write_removers
+install_selinux_module
 tell_of_override
 # The host may be unplugged right after the installation.
 sync

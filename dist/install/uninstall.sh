@@ -49,6 +49,7 @@ for renew in update-ca-certificates:/usr/local/share/ca-certificates update-ca-t
     "${renew%%:*}" >/dev/null 2>&1
   fi
 done
+[ ! -d /var/lib/selinux/default/active/modules/400/kvorum ] || semodule -r kvorum 2>/dev/null
 # Another root-dir of the kubelet may contain unrelated files.
 root=$(readlink /var/lib/kubelet/root-dir) || root=/var/lib/kubelet
 # These directories may be mount points. File systems that are still mounted below them, such as NFS shares, keep their files.

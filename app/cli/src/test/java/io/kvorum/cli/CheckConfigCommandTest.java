@@ -23,7 +23,7 @@ final class CheckConfigCommandTest {
         write("server/db/etcd/member/snap/db", "");
         write(
                 "config.yaml",
-                "selinux: true\nv: 2\nkube-apiserver-arg: [allow-privileged=false, audit-log-path=%s/audit.log]"
+                "rootless: true\nv: 2\nkube-apiserver-arg: [allow-privileged=false, audit-log-path=%s/audit.log]"
                         .formatted(directory));
         write("registries.yaml", "mirror: {}");
         write("agent/etc/containerd/config.toml.tmpl", "{{ .Unknown }}");
@@ -37,7 +37,7 @@ final class CheckConfigCommandTest {
                 """);
 
         assertThat(check(0))
-                .containsPattern("warning .* selinux has no effect")
+                .containsPattern("warning .* rootless has no effect")
                 .containsPattern("warning .*allow-privileged.* may restrict access")
                 .containsPattern("ignored .* v has no effect")
                 .containsPattern("warning +datastore")

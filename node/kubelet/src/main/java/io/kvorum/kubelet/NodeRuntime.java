@@ -157,7 +157,7 @@ public final class NodeRuntime implements AutoCloseable {
         Cgroups cgroups = new Cgroups();
         return new HostFeatures(
                 OomScore.protectThisProcess(),
-                new HostInfo().securityModules().appArmor(),
+                new HostInfo().hasAppArmor(),
                 cgroups.hasController("hugetlb"),
                 CgroupDriverSelection.select(cgroups, SystemdSlices.isAvailable(), configured));
     }
@@ -377,6 +377,10 @@ public final class NodeRuntime implements AutoCloseable {
 
     RuntimeImageVolumes.Unpacker unpacker() {
         return archives::unpack;
+    }
+
+    boolean hasSeLinux() {
+        return plan.defaults().hasSeLinux();
     }
 
     CgroupDriver cgroupDriver() {

@@ -304,7 +304,7 @@ final class PodRuntime implements AutoCloseable {
                         host.processors() * 1000L,
                         host.memoryBytes(),
                         host.podDiskBytes(config.paths().kubelet()),
-                        host.securityModules()),
+                        host.securityModules(runtime.hasSeLinux())),
                 context.cachedNode(),
                 context.clock());
     }

@@ -83,8 +83,9 @@ public final class NodeOptions {
     static final Option<Boolean> PROTECT_KERNEL_DEFAULTS = NODE.flag("protect-kernel-defaults", BOOLEAN)
             .check(KubeletOptions.PROTECT_KERNEL_DEFAULTS.check())
             .help("Verify that the kernel parameters have the kubelet's default values");
-    static final Option<Boolean> SELINUX =
-            NODE.flag("selinux", BOOLEAN).variable("K3S_SELINUX").ignored().help("Label containers for SELinux");
+    static final Option<Boolean> SELINUX = NODE.flag("selinux", BOOLEAN)
+            .variable("K3S_SELINUX")
+            .help("Give containers and their volumes SELinux labels");
     static final Option<Integer> LB_SERVER_PORT = NODE.flag("lb-server-port", PORT)
             .variable("K3S_LB_SERVER_PORT")
             .defaultValue("6444")

@@ -218,7 +218,7 @@ public record ServerConfig(
             @Nullable String imageEndpoint,
             Path credentialProviderBinDir,
             Path credentialProviderConfig,
-            boolean hasNonrootDevices,
+
             boolean isDocker) {}
 
     /**

@@ -355,7 +355,11 @@ public final class ServerConfigReader {
                 labels,
                 taints,
                 settings.get(NodeOptions.PAUSE_IMAGE),
-                new ContainerDefaults(settings.get(NodeOptions.DEFAULT_RUNTIME), settings.get(NodeOptions.SNAPSHOTTER)),
+                new ContainerDefaults(
+                        settings.get(NodeOptions.DEFAULT_RUNTIME),
+                        settings.get(NodeOptions.SNAPSHOTTER),
+                        settings.isOn(NodeOptions.NONROOT_DEVICES),
+                        settings.isOn(NodeOptions.SELINUX)),
                 runtime(),
                 settings.find(NodeOptions.RESOLV_CONF).orElse(null),
                 settings.arguments(NodeOptions.KUBELET_ARG),
@@ -383,7 +387,6 @@ public final class ServerConfigReader {
                 settings.find(NodeOptions.IMAGE_SERVICE_ENDPOINT).orElse(null),
                 settings.get(NodeOptions.IMAGE_CREDENTIAL_PROVIDER_BIN_DIR),
                 settings.get(NodeOptions.IMAGE_CREDENTIAL_PROVIDER_CONFIG),
-                settings.isOn(NodeOptions.NONROOT_DEVICES),
                 settings.isOn(NodeOptions.DOCKER));
     }
 

@@ -112,6 +112,8 @@ public final class ConfigurationCheck {
     private void checkNode(Path dataDir, ServerConfig.NodeSettings node) {
         attempt("kubelet", () -> KubeletStartup.validate(dataDir, node));
         Prerequisites.snapshotterFailure(dataDir, node).ifPresent(reason -> add(Result.WARNING, "snapshotter", reason));
+        Prerequisites.seLinux(Path.of("/"), node.containers().hasSeLinux())
+                .ifPresent(finding -> add(Result.WARNING, finding.what(), finding.detail()));
         attempt(
                 "registries",
                 () -> RegistriesFile.read(node.registriesFile())

@@ -21,10 +21,7 @@ import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Version;
 import io.kvorum.model.health.NodeMonitor;
-import io.kvorum.model.health.NodeProblem;
-import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.task.TaskRegistry;
-import io.kvorum.network.kernel.HostNetwork;
 import io.kvorum.network.overlay.FlannelSettings;
 import io.kvorum.network.overlay.OverlayConfig;
 import io.kvorum.network.proxy.ControlPlaneAccess;
@@ -74,7 +71,7 @@ public final class KubeletStartup {
             new KernelDefaults(Path.of("/proc/sys")).apply();
         }
         NodePrograms programs = programs(dataDir, node);
-        new Prerequisites(Path.of("/"), programs).logProblems();
+        new Prerequisites(Path.of("/"), programs).logProblems(node.containers().hasSeLinux());
         try {
             return NodeRuntime.start(new NodeRuntime.Plan(
                     paths,
@@ -82,7 +79,7 @@ public final class KubeletStartup {
                     kubeletSettings(node, paths).get(KubeletOptions.CGROUP_DRIVER),
                     network,
                     node.pauseImage(),
-                    RuntimeStartup.defaults(node),
+                    node.containers(),
                     registries(node),
                     RuntimeStartup.credentialProviders(node.runtime()),
                     distribution().resolve("images"),
@@ -238,18 +235,6 @@ public final class KubeletStartup {
         if (RuntimeStartup.endpoints(node.runtime()).runtime().isEmpty()) {
             monitor.measure(NodeMonitor.Schedule.every(Duration.ofHours(6)), host::outdatedRuntime);
         }
-        Duration interval = Duration.ofSeconds(20);
-        monitor.measure(NodeMonitor.Schedule.every(interval).confirmedFor(interval), () -> missingAddresses(node));
-    }
-
-    private static List<NodeProblem> missingAddresses(NodeSettings node) {
-        HostNetwork host = HostNetwork.read();
-        return node.addresses().stream()
-                .filter(address -> !host.isLocal(address))
-                .limit(1)
-                .map(address -> new NodeProblem(
-                        ProblemKind.NODE_ADDRESS_MISSING, "no network interface has the node's address " + address))
-                .toList();
     }
 
     private static Path distribution() {

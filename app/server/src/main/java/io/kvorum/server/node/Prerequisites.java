@@ -65,8 +65,8 @@ public final class Prerequisites {
                 .toList();
     }
 
-    void logProblems() {
-        system().stream()
+    void logProblems(boolean hasSeLinux) {
+        Stream.concat(system().stream(), seLinux(host, hasSeLinux).stream())
                 .filter(finding -> finding.status() != Status.OK)
                 .forEach(finding -> LOG.atWarn()
                         .addKeyValue("what", finding.what())
@@ -187,7 +187,7 @@ public final class Prerequisites {
     List<Finding> system() {
         List<Finding> findings = new ArrayList<>(cgroups());
         findings.addAll(modules());
-        Stream.of(appArmor(), seLinux(), cloudSetup()).flatMap(Optional::stream).forEach(findings::add);
+        Stream.of(appArmor(), cloudSetup()).flatMap(Optional::stream).forEach(findings::add);
         return findings;
     }
 
@@ -250,12 +250,17 @@ public final class Prerequisites {
                                 + " (openSUSE: zypper install apparmor-parser)")));
     }
 
-    private Optional<Finding> seLinux() {
-        return warnIf(
-                KernelModules.read(host.resolve("sys/fs/selinux/enforce")).startsWith("1"),
-                "SELinux",
-                "enforcing, but Kvorum has no SELinux policy and does not label containers; run: setenforce 0 &&"
-                        + " sed -i 's/^SELINUX=enforcing/SELINUX=permissive/' /etc/selinux/config");
+    /** Compares {@code --selinux} with the mode of the host. */
+    public static Optional<Finding> seLinux(Path host, boolean hasSeLinux) {
+        String mode = KernelModules.read(host.resolve("sys/fs/selinux/enforce"));
+        if (hasSeLinux == mode.startsWith("1")) {
+            return Optional.empty();
+        }
+        String detail = hasSeLinux
+                ? "is %s on this host, so --selinux confines no container"
+                        .formatted(mode.isEmpty() ? "disabled" : "permissive")
+                : "is enforcing, but containers run without labels; set --selinux";
+        return Optional.of(new Finding("SELinux", Status.WARNING, detail));
     }
 
     /** It adds routing rules that override the pod network's routes. */

@@ -1,13 +1,11 @@
 package io.kvorum.server.node;
 
 import io.kvorum.controlplane.ClusterNetwork;
-import io.kvorum.kubelet.containerd.ContainerDefaults;
 import io.kvorum.kubelet.containerd.RuntimeEndpoints;
 import io.kvorum.kubelet.containerd.RuntimeNetwork;
 import io.kvorum.kubelet.image.CredentialProviders;
 import io.kvorum.membership.node.ClusterSettings;
 import io.kvorum.server.config.ServerConfig;
-import io.kvorum.server.config.ServerConfig.NodeSettings;
 import io.kvorum.server.config.ServerConfig.RuntimeFlags;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -36,13 +34,6 @@ public final class RuntimeStartup {
                 Stream.concat(cluster.clusterCidrs().stream(), cluster.serviceCidrs().stream())
                         .toList(),
                 System.getenv());
-    }
-
-    static ContainerDefaults defaults(NodeSettings node) {
-        return new ContainerDefaults(
-                node.containers().runtime(),
-                node.containers().snapshotter(),
-                node.runtime().hasNonrootDevices());
     }
 
     static RuntimeEndpoints endpoints(RuntimeFlags flags) {

@@ -73,8 +73,8 @@ final class UnsupportedSettingsTest {
 
     @Test
     void acknowledgementMustNameTheKey() {
-        assertThat(start(RESTRICTION, "--selinux", "--acknowledge-unsupported=" + NAME))
-                .containsExactly("selinux");
+        assertThat(start(RESTRICTION, "--rootless", "--acknowledge-unsupported=" + NAME))
+                .containsExactly("rootless");
         assertThatThrownBy(() -> start(RESTRICTION, "--acknowledge-unsupported=kube-apiserver-arg"))
                 .hasMessageContaining(NAME);
     }
@@ -84,14 +84,14 @@ final class UnsupportedSettingsTest {
         String[] flags = OptionTable.server().ignored().stream()
                 .map(option -> "--" + option.name() + "=true")
                 .toArray(String[]::new);
-        assertThat(start(flags)).contains("selinux", "docker").doesNotContain("v");
+        assertThat(start(flags)).contains("rootless", "docker").doesNotContain("v");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "--docker=false",
-                "--selinux=false",
+                "--rootless=false",
                 "--kube-proxy-arg=v=2",
                 "--kube-apiserver-arg=--allow-privileged",
                 "--kube-apiserver-arg=etcd-compaction-interval=300s",

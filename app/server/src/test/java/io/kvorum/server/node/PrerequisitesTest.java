@@ -91,12 +91,17 @@ class PrerequisitesTest {
     }
 
     @Test
-    void onlyEnforcingSeLinuxIsAWarning() throws IOException {
+    void seLinuxFlagIsComparedWithTheModeOfTheHost() throws IOException {
+        assertThat(Prerequisites.seLinux(host, false)).isEmpty();
+        assertThat(Prerequisites.seLinux(host, true)).get().asString().contains("is disabled");
+
         write("sys/fs/selinux/enforce", "0");
-        assertThat(problems()).isEmpty();
+        assertThat(Prerequisites.seLinux(host, false)).isEmpty();
+        assertThat(Prerequisites.seLinux(host, true)).get().asString().contains("is permissive");
 
         write("sys/fs/selinux/enforce", "1");
-        assertThat(problems()).singleElement().asString().contains("WARNING SELinux", "setenforce 0");
+        assertThat(Prerequisites.seLinux(host, false)).get().asString().contains("set --selinux");
+        assertThat(Prerequisites.seLinux(host, true)).isEmpty();
     }
 
     @Test

@@ -34,7 +34,7 @@ public record ContainerdSettings(
                 [plugins."io.containerd.grpc.v1.cri"]
                   stream_server_address = "127.0.0.1"
                   stream_server_port = "%d"
-                  enable_selinux = false
+                  enable_selinux = %s
                   enable_unprivileged_ports = true
                   enable_unprivileged_icmp = true
                   sandbox_image = "%s"
@@ -66,6 +66,7 @@ public record ContainerdSettings(
                                 paths.containerdSocket(),
                                 paths.containerdRoot(),
                                 streamPort,
+                                defaults.hasSeLinux(),
                                 pauseImage,
                                 !host.hasAppArmor(),
                                 !host.canLowerOomScore(),
@@ -131,6 +132,7 @@ public record ContainerdSettings(
                 """.formatted(defaults.runtime());
         return """
                 [plugins."io.containerd.cri.v1.runtime"]
+                  enable_selinux = %s
                   disable_apparmor = %s
                   restrict_oom_score_adj = %s
                   disable_hugetlb_controller = %s
@@ -142,6 +144,7 @@ public record ContainerdSettings(
                 [plugins."io.containerd.cri.v1.runtime".containerd.runtimes.runc.options]
                   SystemdCgroup = %s
                 """.formatted(
+                                defaults.hasSeLinux(),
                                 !host.hasAppArmor(),
                                 !host.canLowerOomScore(),
                                 !host.hasHugePageController(),

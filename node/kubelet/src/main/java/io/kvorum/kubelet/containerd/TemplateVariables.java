@@ -20,7 +20,7 @@ final class TemplateVariables {
                 Map.entry("SystemdCgroup", settings.host().usesSystemd()),
                 Map.entry("DisableCgroup", false),
                 Map.entry("IsRunningInUserNS", false),
-                Map.entry("SELinuxEnabled", false),
+                Map.entry("SELinuxEnabled", settings.defaults().hasSeLinux()),
                 Map.entry("EnableUnprivileged", true),
                 Map.entry("NonrootDevices", settings.defaults().hasNonrootDevices()),
                 Map.entry("ExtraRuntimes", runtimes),
@@ -53,7 +53,7 @@ final class TemplateVariables {
                 Map.entry("AgentConfig", agent),
                 Map.entry("DefaultRuntime", runtime.equals(ContainerDefaults.USUAL.runtime()) ? "" : runtime),
                 Map.entry("NoFlannel", settings.cni().equals(CniDirectories.USUAL)),
-                Map.entry("SELinux", false));
+                Map.entry("SELinux", settings.defaults().hasSeLinux()));
     }
 
     /** The endpoints already include a mirror's rewrite rule. */

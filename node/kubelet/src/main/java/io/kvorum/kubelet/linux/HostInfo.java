@@ -43,13 +43,16 @@ public final class HostInfo {
         return read("/sys/class/dmi/id/product_uuid").orElseGet(this::machineId);
     }
 
-    public SecurityModules securityModules() {
-        return new SecurityModules(
-                Files.exists(Path.of("/sys/kernel/security/apparmor"))
-                        && read("/sys/module/apparmor/parameters/enabled")
-                                .filter(text -> text.startsWith("Y"))
-                                .isPresent(),
-                Files.exists(Path.of("/sys/fs/selinux/enforce")));
+    /** @param hasSeLinux true if the runtime gives containers SELinux labels */
+    public SecurityModules securityModules(boolean hasSeLinux) {
+        return new SecurityModules(hasAppArmor(), !hasSeLinux && Files.exists(Path.of("/sys/fs/selinux/enforce")));
+    }
+
+    public boolean hasAppArmor() {
+        return Files.exists(Path.of("/sys/kernel/security/apparmor"))
+                && read("/sys/module/apparmor/parameters/enabled")
+                        .filter(text -> text.startsWith("Y"))
+                        .isPresent();
     }
 
     public String bootId() {

@@ -1,4 +1,8 @@
 package io.kvorum.kubelet.linux;
 
-/** The Linux security modules that are enabled; both may be disabled. */
-public record SecurityModules(boolean appArmor, boolean seLinux) {}
+/**
+ * The state of the host's Linux security modules.
+ *
+ * @param ignoresSeLinux true if the host has SELinux, but its runtime may give containers no labels
+ */
+public record SecurityModules(boolean appArmor, boolean ignoresSeLinux) {}

@@ -165,6 +165,13 @@ final class ClaimedVolumes {
                         .isPresent();
     }
 
+    /** A read-only disk cannot be relabelled, and an NFS share or an administrator's host path has other users. */
+    static boolean isRelabelled(PersistentVolume volume, ClaimUse use) {
+        boolean isDirectory =
+                volume.getSpec().getHostPath() != null || volume.getSpec().getLocal() != null;
+        return isDirectory ? isMadeBefore(volume) : volume.getSpec().getNfs() == null && !use.readOnly();
+    }
+
     /**
      * Throws unless the claim was created for this pod's ephemeral volume. Any other claim of this name contains another workload's
      * data.

@@ -36,6 +36,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -145,7 +146,7 @@ public final class PodVolumes {
             } catch (SetupFailed failure) {
                 Path place = place(paths, fields.pod(), volume);
                 if (stage == Stage.RUNS && ProjectedFiles.isProjected(volume) && hasFiles(place)) {
-                    places.put(volume.getName(), new PreparedVolume(place, true));
+                    places.put(volume.getName(), new PreparedVolume(place, true, true));
                     outdated.accept(failure);
                 } else {
                     failures.add(failure);
@@ -232,41 +233,44 @@ public final class PodVolumes {
             throws IOException {
         Pod pod = fields.pod();
         if (ProjectedFiles.isProjected(volume)) {
-            return new PreparedVolume(fromApi(volume, fields, stage, budget), true);
+            return new PreparedVolume(fromApi(volume, fields, stage, budget), true, true);
         }
         if (volume.getEmptyDir() != null) {
             Path place = place(paths, pod, volume);
             empties.prepare(volume.getEmptyDir(), fields, place, staging(pod));
-            return new PreparedVolume(place, false);
+            return new PreparedVolume(place, false, true);
         }
         if (volume.getHostPath() != null) {
             boolean isChecked = stage == Stage.RUNS
                     && known.getOrDefault(pod.getMetadata().getUid(), Collections.emptySortedMap())
                             .containsKey(volume.getName());
             HostPathVolumeSource source = volume.getHostPath();
-            return new PreparedVolume(isChecked ? HostPaths.createIfWanted(source) : HostPaths.of(source), false);
+            return new PreparedVolume(
+                    isChecked ? HostPaths.createIfWanted(source) : HostPaths.of(source), false, false);
         }
         if (volume.getPersistentVolumeClaim() != null) {
             boolean readOnly =
                     Boolean.TRUE.equals(volume.getPersistentVolumeClaim().getReadOnly());
             String claim = volume.getPersistentVolumeClaim().getClaimName();
-            return new PreparedVolume(claimed(pod, volume, ClaimUse.of(pod, volume, claim, readOnly), stage), readOnly);
+            return claimed(pod, volume, ClaimUse.of(pod, volume, claim, readOnly), stage);
         }
         if (volume.getEphemeral() != null) {
             String claim = pod.getMetadata().getName() + "-" + volume.getName();
             claims.requireMadeFor(pod, claim);
-            return new PreparedVolume(claimed(pod, volume, ClaimUse.of(pod, volume, claim, false), stage), false);
+            return claimed(pod, volume, ClaimUse.of(pod, volume, claim, false), stage);
         }
         if (volume.getCsi() != null) {
             Path place = stage == Stage.BEGINS
                     ? ClaimedVolumes.handOver(pod, ofDrivers.mountInline(pod, volume))
                     : ofDrivers.refreshInline(pod, volume);
-            return new PreparedVolume(place, Boolean.TRUE.equals(volume.getCsi().getReadOnly()));
+            boolean readOnly = Boolean.TRUE.equals(volume.getCsi().getReadOnly());
+            return new PreparedVolume(place, readOnly, !readOnly);
         }
         if (volume.getNfs() != null) {
             return new PreparedVolume(
                     shares.mount(pod, volume.getName(), volume.getNfs(), List.of()),
-                    Boolean.TRUE.equals(volume.getNfs().getReadOnly()));
+                    Boolean.TRUE.equals(volume.getNfs().getReadOnly()),
+                    false);
         }
         if (volume.getIscsi() != null) {
             IscsiDisk disk = IscsiDisk.of(volume.getIscsi(), pod.getMetadata().getNamespace());
@@ -279,7 +283,7 @@ public final class PodVolumes {
             return ofDisk(pod, place, disk.fileSystem().readOnly(), stage);
         }
         if (volume.getImage() != null) {
-            return new PreparedVolume(ofImage(pod, volume), true);
+            return new PreparedVolume(ofImage(pod, volume), true, false);
         }
         throw new SetupFailed(
                 REASON, "this volume type is not supported on this node; use a CSI driver for this storage");
@@ -289,7 +293,7 @@ public final class PodVolumes {
         if (stage == Stage.BEGINS) {
             ClaimedVolumes.handOver(pod, new CsiMounter.MountedVolume(place, !readOnly));
         }
-        return new PreparedVolume(place, readOnly);
+        return new PreparedVolume(place, readOnly, !readOnly);
     }
 
     /**
@@ -305,10 +309,15 @@ public final class PodVolumes {
         return place;
     }
 
-    private Path claimed(Pod pod, Volume volume, ClaimUse use, Stage stage) throws IOException {
-        Consumer<PersistentVolume> bound = persistent -> VolumePlugins.of(persistent)
-                .ifPresent(plugin -> meters.desire(pod.getMetadata().getUid(), volume.getName(), plugin));
-        return stage == Stage.BEGINS ? claims.setUp(pod, use, bound) : claims.find(pod, use, bound);
+    private PreparedVolume claimed(Pod pod, Volume volume, ClaimUse use, Stage stage) throws IOException {
+        var isRelabelled = new AtomicBoolean();
+        Consumer<PersistentVolume> bound = persistent -> {
+            isRelabelled.set(ClaimedVolumes.isRelabelled(persistent, use));
+            VolumePlugins.of(persistent)
+                    .ifPresent(plugin -> meters.desire(pod.getMetadata().getUid(), volume.getName(), plugin));
+        };
+        Path place = stage == Stage.BEGINS ? claims.setUp(pod, use, bound) : claims.find(pod, use, bound);
+        return new PreparedVolume(place, use.readOnly(), isRelabelled.get());
     }
 
     private Path fromApi(Volume volume, PodFields fields, Stage stage, ProjectionBudget budget) throws IOException {

@@ -116,7 +116,19 @@ class ClaimedVolumesTest {
         Files.createDirectory(data);
         bind(onNode(local(), "h2"));
 
-        assertThat(node.begin(CLAIMED)).isEqualTo(new PreparedVolume(data, false));
+        assertThat(node.begin(CLAIMED)).isEqualTo(new PreparedVolume(data, false, true));
+    }
+
+    @Test
+    void anAdministratorsHostPathKeepsItsSeLinuxLabel() throws IOException {
+        Files.createDirectory(data);
+        bind(onNode(local(), "h2")
+                .editSpec()
+                .withLocal(null)
+                .withNewHostPath(data.toString(), "")
+                .endSpec());
+
+        assertThat(node.begin(CLAIMED).isRelabelled()).isFalse();
     }
 
     @Test

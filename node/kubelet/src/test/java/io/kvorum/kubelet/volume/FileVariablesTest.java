@@ -35,7 +35,7 @@ class FileVariablesTest {
     Path directory;
 
     private Optional<String> value(String volume, String path, String key, boolean isOptional) {
-        PreparedVolume place = new PreparedVolume(directory, false);
+        PreparedVolume place = new PreparedVolume(directory, false, true);
         return new FileVariables(POD, Map.of("shared", place, "host", place))
                 .of(new FileKeySelector(key, isOptional, path, volume));
     }

@@ -34,7 +34,7 @@ final class AcknowledgedSettingsTest {
             assertThat(k3s("h1", "server").expectFailure()).contains("--acknowledge-unsupported=" + NAME);
         }
         configure("h1", ACKNOWLEDGED);
-        OneServer server = OneServer.start(lab, "--selinux");
+        OneServer server = OneServer.start(lab, "--rootless");
         configure("h2", RESTRICTION);
         assertThat(run("h2", server.agentCommand()).expectFailure()).contains(NAME);
         configure("h2", "");
@@ -44,7 +44,7 @@ final class AcknowledgedSettingsTest {
         configure("h2", RESTRICTION);
         agent.restart();
         Await.until("the agent's report", LIMIT, () -> k3s("h1", "status").out().contains("Node h2 has settings"));
-        assertThat(k3s("h1", "doctor").out()).contains("on h1, selinux has no effect", NAME);
+        assertThat(k3s("h1", "doctor").out()).contains("on h1, rootless has no effect", NAME);
         assertThat(k3s("h2", "doctor").out()).contains("on h2, " + NAME);
         assertThat(k3s("h2", "check-config").out()).containsPattern("warning .*" + NAME);
 
@@ -52,7 +52,7 @@ final class AcknowledgedSettingsTest {
         agent.restart();
         Await.until("only the server's report", LIMIT, () -> {
             String status = k3s("h1", "status").out();
-            return status.contains("Node h1 has settings that have no effect: selinux.") && !status.contains(NAME);
+            return status.contains("Node h1 has settings that have no effect: rootless.") && !status.contains(NAME);
         });
     }
 

@@ -81,6 +81,7 @@ public final class ContainerMounts {
                     .setReadonly(volume.readOnly() || Boolean.TRUE.equals(mount.getReadOnly()))
                     .setRecursiveReadOnly(isReadOnlyBelow(mount))
                     .setPropagation(propagation(mount))
+                    .setSelinuxRelabel(volume.isRelabelled())
                     .build());
         }
         if (wanted.stream().noneMatch(mount -> mount.getMountPath().equals("/etc/hosts"))) {
@@ -129,6 +130,7 @@ public final class ContainerMounts {
         return Mount.newBuilder()
                 .setContainerPath(inside)
                 .setHostPath(outside.toString())
+                .setSelinuxRelabel(true)
                 .build();
     }
 

@@ -37,16 +37,17 @@ public final class PodIsolationCheck {
         }
     }
 
-    /** Returns a warning for a pod with SELinux options. The options are passed to containerd, whose default configuration ignores them. */
+    /** Returns a warning for a pod with SELinux options. The runtime gets the options, but ignores them by default. */
     public Optional<String> shortcoming(Pod pod) {
-        boolean isLabelled = security.seLinux()
+        boolean isLabelled = security.ignoresSeLinux()
                 && (PodPhase.allContainers(pod).stream()
                                 .anyMatch(container -> container.getSecurityContext() != null
                                         && container.getSecurityContext().getSeLinuxOptions() != null)
                         || (pod.getSpec().getSecurityContext() != null
                                 && pod.getSpec().getSecurityContext().getSeLinuxOptions() != null));
         return isLabelled
-                ? Optional.of("seLinuxOptions take effect only if the containerd configuration sets enable_selinux")
+                ? Optional.of(
+                        "seLinuxOptions take effect only with --selinux, or with a runtime that is configured for SELinux")
                 : Optional.empty();
     }
 

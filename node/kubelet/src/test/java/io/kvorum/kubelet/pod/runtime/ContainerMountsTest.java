@@ -45,13 +45,14 @@ class ContainerMountsTest {
 
     @Test
     void readOnlyVolumeIsMountedReadOnlyEvenIfTheVolumeMountIsWritable() {
-        assertThat(mount(container(null), new PreparedVolume(directory, true)).getReadonly())
+        assertThat(mount(container(null), new PreparedVolume(directory, true, true))
+                        .getReadonly())
                 .isTrue();
     }
 
     @Test
     void aRecursiveReadOnlyMountIsRejectedIfTheRuntimeLacksSupport() {
-        PreparedVolume volume = new PreparedVolume(directory, false);
+        PreparedVolume volume = new PreparedVolume(directory, false, true);
         assertThatThrownBy(() -> mount(container("Enabled"), volume))
                 .isInstanceOf(SetupFailed.class)
                 .hasMessageContaining("recursiveReadOnly");
@@ -66,7 +67,7 @@ class ContainerMountsTest {
     void aContainerDoesNotRestartWithoutItsVolumeDirectory() {
         Path gone = directory.resolve("usb/pvc-1");
 
-        assertThatThrownBy(() -> mount(container(null), new PreparedVolume(gone, false)))
+        assertThatThrownBy(() -> mount(container(null), new PreparedVolume(gone, false, true)))
                 .isInstanceOf(SetupFailed.class)
                 .hasMessageContaining(gone + ", no longer exists on this node");
     }
