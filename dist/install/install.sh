@@ -524,13 +524,17 @@ UNIT
 UNIT
 }
 
-# Debian's policy runs the service in the unconfined domain initrc_t, which it does not allow to start containers. It also denies
-# containers the capabilities that a runtime gives them by default.
+# Debian's policy runs the service in the domain initrc_t and a root shell in unconfined_t. It allows neither to run the code that a JVM
+# compiles, or to start containers, and it denies containers the capabilities that a runtime gives them by default.
 install_selinux_module() {
   [ "${INSTALL_K3S_SKIP_SELINUX_RPM:-}" != true ] && [ -e /sys/fs/selinux/enforce ] || return 0
   grep -qsx SELINUXTYPE=default /etc/selinux/config || return 0
   info "installing the SELinux module kvorum"
-  write_file 600 /run/kvorum.cil <<'POLICY'
+  # The policy lets semodule read only a few directories.
+  module=/usr/share/selinux/kvorum.cil
+  write_file 600 "$module" <<'POLICY'
+(allow initrc_t self (process (execmem)))
+(allow unconfined_t self (process (execmem)))
 (allow initrc_t container_domain (process (transition)))
 (allow initrc_t container_domain (process2 (nnp_transition nosuid_transition)))
 (allow container_domain initrc_t (fd (use)))
@@ -539,8 +543,8 @@ install_selinux_module() {
 (allow container_t self (capability
   (audit_write chown dac_override fowner fsetid kill net_bind_service net_raw setfcap setgid setpcap setuid sys_chroot)))
 POLICY
-  as_root env PATH="$PATH:/usr/sbin" semodule -i /run/kvorum.cil || warn "the module was rejected; with --selinux, containers will not start"
-  as_root rm /run/kvorum.cil
+  as_root env PATH="$PATH:/usr/sbin" semodule -i "$module" || warn "the module was rejected; Kvorum does not run in enforcing mode without it"
+  as_root rm "$module"
 }
 
 write_removers() {
