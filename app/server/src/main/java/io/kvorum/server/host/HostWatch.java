@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,8 +97,8 @@ public final class HostWatch implements AutoCloseable {
         long startNanos = waitStartNanos.orElseGet(System::nanoTime);
         waitStartNanos = OptionalLong.of(startNanos);
         Optional<String> reported = Optional.empty();
-        Optional<String> awaited;
-        while ((awaited = addresses.awaited(Duration.ofNanos(System.nanoTime() - startNanos))).isPresent()) {
+        Supplier<Optional<String>> missing = () -> addresses.awaited(Duration.ofNanos(System.nanoTime() - startNanos));
+        for (Optional<String> awaited = missing.get(); awaited.isPresent(); awaited = missing.get()) {
             if (!awaited.equals(reported)) {
                 reported = awaited;
                 status.accept("waiting for " + awaited.get());
