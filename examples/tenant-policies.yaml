@@ -20,6 +20,15 @@ spec:
       request.kind.kind != 'Ingress' || (!has(object.spec.defaultBackend) &&
       object.spec.rules.all(rule, has(rule.host) && rule.host.endsWith('.' + request.namespace + '.example.com')))
     message: the hosts of a tenant's Ingress must end in .NAMESPACE.example.com
+  - expression: >-
+      request.kind.kind != 'Ingress' || object.spec.?tls.orValue([]).all(tls,
+      tls.?hosts.orValue([]).all(host, host.endsWith('.' + request.namespace + '.example.com')))
+    message: the TLS hosts of a tenant's Ingress must end in .NAMESPACE.example.com
+  - expression: >-
+      request.kind.kind != 'Ingress' || object.metadata.?annotations.orValue({}).all(key,
+      !key.lowerAscii().startsWith('traefik.ingress.kubernetes.io/') ||
+      key.matches('/router[.](entrypoints|middlewares|pathmatcher|tls)$'))
+    message: a tenant's Ingress may set only Traefik's router.entrypoints, router.middlewares, router.pathmatcher and router.tls
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -35,6 +35,17 @@ final class ReplicatedMounts {
                 throw new InterruptedIOException("interrupted while waiting for a replicated volume");
             }
         }
+        rejectLink(data);
+    }
+
+    /** The node of the other copy can write the file system while this one does not use it. Pods cannot replace the directory. */
+    static void rejectLink(Path data) {
+        if (Files.isSymbolicLink(data)) {
+            throw new SetupFailed(
+                    "FailedMount",
+                    "%s is a symbolic link instead of a directory; another node has changed the volume, so restore it from a backup"
+                            .formatted(data));
+        }
     }
 
     private static Path target(Path link) throws IOException {

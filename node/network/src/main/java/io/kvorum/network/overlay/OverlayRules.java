@@ -55,6 +55,12 @@ final class OverlayRules {
                     "vxlan-input",
                     "filter hook input priority filter - 10",
                     PACKETS + " ip saddr != " + ofNodes + " counter drop"));
+            // Masquerading would give a pod's packet this node's address. Pods may have their own overlay among
+            // themselves.
+            script.append(chain(
+                    "vxlan-forward",
+                    "filter hook forward priority filter - 10",
+                    "iifname cni0 %s ip daddr != %s counter drop".formatted(PACKETS, config.clusterCidr())));
             // The host's NAT rules must not give this node's packets a source that other nodes do not know.
             script.append(chain(
                     "vxlan-source",

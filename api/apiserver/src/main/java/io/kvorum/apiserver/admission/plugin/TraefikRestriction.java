@@ -21,6 +21,8 @@ import tools.jackson.databind.JsonNode;
 public record TraefikRestriction(Authorizer authorizer) implements AdmissionPlugin {
     private static final String SYSTEM = "kube-system";
     private static final String ANNOTATION = "traefik.ingress.kubernetes.io/router.entrypoints";
+    private static final String MATCHER = "traefik.ingress.kubernetes.io/router.pathmatcher";
+    private static final List<String> MATCHERS = List.of("Path", "PathPrefix", "PathRegexp");
 
     @Override
     public void check(AdmissionRequest request) {
@@ -43,6 +45,15 @@ public record TraefikRestriction(Authorizer authorizer) implements AdmissionPlug
                 throw reserved(request, "the entry point " + name);
             }
         }
+        Set<String> matchers = pathMatchers(object);
+        if (old != null) {
+            matchers.removeAll(pathMatchers(old));
+        }
+        if (!MATCHERS.containsAll(matchers)) {
+            // Traefik copies the value into the route's rule, where it could name any host.
+            throw AdmissionRequests.forbidden(
+                    request, "the annotation %s must be one of %s".formatted(MATCHER, MATCHERS));
+        }
         if (extendsStartupRoute(object) && (old == null || !extendsStartupRoute(old))) {
             throw reserved(request, "the startup route");
         }
@@ -61,6 +72,16 @@ public record TraefikRestriction(Authorizer authorizer) implements AdmissionPlug
                         Stream.of(annotation.getValue().asString("").split("[^\\w-]+")));
         Stream<String> listed = object.at("/spec/entryPoints").valueStream().map(name -> name.asString(""));
         return Stream.concat(annotated, listed).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static Set<String> pathMatchers(JsonNode object) {
+        return object.at("/metadata/annotations")
+                .propertyStream()
+                .filter(annotation ->
+                        annotation.getKey().toLowerCase(Locale.ROOT).startsWith(MATCHER))
+                .map(annotation -> annotation.getValue().asString(""))
+                .filter(value -> !value.isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Traefik ignores the case of option names. */

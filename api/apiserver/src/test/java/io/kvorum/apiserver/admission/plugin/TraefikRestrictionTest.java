@@ -56,6 +56,17 @@ class TraefikRestrictionTest {
     }
 
     @Test
+    void pathMatcherMustBeTheNameOfAMatcher() {
+        String ingress = "{'metadata':{'annotations':{'traefik.ingress.kubernetes.io/router.pathMatcher':'%s'}}}";
+        String rule = ingress.formatted("Path(`/x`) || Host(`bank.example.com`) && PathPrefix");
+
+        assertThatThrownBy(() -> write("tenants", "shop", "ingresses", rule, ingress.formatted("Path")))
+                .hasMessageContaining("must be one of");
+        write("tenants", "shop", "ingresses", ingress.formatted("PathRegexp"), null);
+        write("tenants", "shop", "ingresses", rule, rule);
+    }
+
+    @Test
     void anUpdateCannotAddAnInternalEntryPoint() {
         String route = "{'spec':{'entryPoints':['web']}}";
         write("tenants", "shop", "ingressroutes", route, null);
