@@ -136,6 +136,11 @@ check_host() {
   case $(ldd --version 2>&1) in
     *musl*) fatal "Kvorum needs glibc, but this system has musl; use Debian, Ubuntu or a RHEL-compatible system" ;;
   esac
+  # A snapshot can be restored over these files before the first start.
+  etcd=${K3S_DATA_DIR:-/var/lib/rancher/k3s}/server/db/etcd
+  if [ "$command" = server ] && [ "${INSTALL_K3S_SKIP_START:-}" != true ] && as_root test -f "$etcd/member/snap/db"; then
+    fatal "$etcd belongs to K3s, and Kvorum cannot use it; nothing was changed. Migrate with a snapshot, as in docs/operating/k3s.md"
+  fi
 }
 
 # Prints what 'k3s check-config' finds, with the fixes. A host with findings may still run a server.
@@ -147,7 +152,7 @@ check_configuration() {
   echo "$report" | sed -n -e 's/  */ /g' -e 's/^missing /[WARN]  &/p' -e 's/^warning /[WARN]  /p' \
     -e 's/^error /[ERROR] /p' -e 's/^blocked /[ERROR] /p' >&2
   if echo "$report" | grep -q '^blocked '; then
-    fatal "$service was not started; correct or acknowledge these settings, then run this again"
+    fatal "$service was not started; correct these findings or acknowledge the settings, then run this again"
   fi
 }
 

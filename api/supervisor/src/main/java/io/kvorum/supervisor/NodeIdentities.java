@@ -15,16 +15,22 @@ import java.util.regex.Pattern;
 public final class NodeIdentities {
     public static final Pattern NODE_NAME = Pattern.compile("[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?");
 
+    public static final String PASSWORD_HEADER = "k3s-Node-Password";
+    /** The route with which an agent that has a valid certificate stores its password again. */
+    public static final String PASSWORD_PATH = "/v1-k3s/node-password";
+
     private static final String NAME_HEADER = "k3s-Node-Name";
 
     private final NodePasswords passwords;
     private final JoinTokens tokens;
     private final RevokedNodes revoked;
+    private final NameHolders holders;
 
     NodeIdentities(SupervisorParts parts) {
         this.passwords = new NodePasswords(parts.cluster());
         this.tokens = parts.tokens();
         this.revoked = parts.revoked();
+        this.holders = parts.holders();
     }
 
     /** An agent that may have unbound shared certificates gets an unbound kubelet certificate, by which the servers recognize it. */
@@ -32,7 +38,9 @@ public final class NodeIdentities {
         NodeBinding binding = verify(exchange);
         boolean isBound = !binding.generation().isEmpty()
                 || exchange.requestHeaders().first(NodeBinding.HEADER).isPresent();
-        return kubelet(binding, isBound);
+        return isBound
+                ? LeafProfile.kubelet(binding)
+                : LeafProfile.client("system:node:" + binding.node(), "system:nodes");
     }
 
     /**
@@ -48,18 +56,10 @@ public final class NodeIdentities {
                         () -> new RequestRejected(401, "the expired certificate is not a node's, or has been revoked"));
         NodeBinding binding = binding(name);
         if (!passwords.isStored(
-                name, exchange.requestHeaders().first("k3s-Node-Password").orElse(""))) {
+                name, exchange.requestHeaders().first(PASSWORD_HEADER).orElse(""))) {
             throw new RequestRejected(403, "the Node %s was deleted, or another host has its name".formatted(name));
         }
-        return kubelet(binding, true);
-    }
-
-    private static LeafProfile kubelet(NodeBinding binding, boolean isBound) {
-        return new LeafProfile(
-                "system:node:" + binding.node(),
-                List.of("system:nodes"),
-                isBound ? List.of(binding.uri()) : List.of(),
-                Set.of(LeafProfile.Usage.CLIENT));
+        return LeafProfile.kubelet(binding);
     }
 
     /** Returns the profile for a user that all agents share. K3s agents request it without a node name. */
@@ -91,11 +91,11 @@ public final class NodeIdentities {
                     "the certificate belongs to node %s, which cannot request certificates for %s"
                             .formatted(certified.get(), name));
         }
-        String password = exchange.requestHeaders().first("k3s-Node-Password").orElse("");
+        String password = exchange.requestHeaders().first(PASSWORD_HEADER).orElse("");
         if (password.isEmpty()) {
             throw new RequestRejected(400, "the header k3s-Node-Password is missing");
         }
-        if (!passwords.admits(name, password, token)) {
+        if (!passwords.admits(name, password, token, holders)) {
             throw new RequestRejected(
                     403,
                     ("node password rejected: another host has joined as %1$s. Give this host a unique name "
@@ -103,7 +103,7 @@ public final class NodeIdentities {
                                     + "or if there is none, the Secret %1$s.node-password.k3s in kube-system")
                             .formatted(name));
         }
-        return binding;
+        return binding(name); // A new holder has started a new generation.
     }
 
     /** Checks the revocations again, because the name may have a new generation since the request arrived. */

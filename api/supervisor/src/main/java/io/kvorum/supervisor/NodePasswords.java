@@ -24,11 +24,6 @@ public final class NodePasswords {
         this.cluster = cluster;
     }
 
-    /** Returns true if the name belongs to the host with this password, whose join token is not known. */
-    public boolean admits(String nodeName, String password) throws IOException {
-        return admits(nodeName, password, "");
-    }
-
     /**
      * Verifies a node's password, or records it if the name has none and is not a server's. As in K3s, an administrator can delete
      * an agent's password to let a reinstalled host join.
@@ -36,7 +31,7 @@ public final class NodePasswords {
      * @param joinToken the name of the caller's token
      * @throws IOException if the API is unavailable
      */
-    boolean admits(String nodeName, String password, String joinToken) throws IOException {
+    boolean admits(String nodeName, String password, String joinToken, NameHolders holders) throws IOException {
         Optional<ObjectNode> known = find(nodeName);
         if (known.isPresent()) {
             return fits(known.get(), password);
@@ -44,7 +39,9 @@ public final class NodePasswords {
         if (isServer(nodeName)) {
             return false;
         }
-        return cluster.create(SECRETS, secret(nodeName, password, joinToken)) || isStored(nodeName, password);
+        String hash = NodePasswordHash.of(password);
+        return (holders.grant(nodeName, password, hash) && create(nodeName, hash, joinToken))
+                || isStored(nodeName, password);
     }
 
     /** Returns true if the name has this password. Records none. */
@@ -69,13 +66,18 @@ public final class NodePasswords {
                 .isPresent();
     }
 
-    /** Overwrites the password of a node name, for a trusted host. */
-    public void replace(String nodeName, String password) throws IOException {
-        ObjectNode secret = secret(nodeName, password, "");
-        delete(nodeName);
-        if (!cluster.create(SECRETS, secret)) {
-            throw new IOException("another host has registered a password for node " + nodeName);
-        }
+    /** Returns the hash of the name's password. */
+    public Optional<String> hash(String nodeName) throws IOException {
+        return find(nodeName).map(secret -> value(secret, "hash"));
+    }
+
+    /**
+     * Returns false if the name already has a password.
+     *
+     * @param joinToken empty if it is unknown
+     */
+    public boolean create(String nodeName, String hash, String joinToken) throws IOException {
+        return cluster.create(SECRETS, secret(nodeName, hash, joinToken));
     }
 
     public void delete(String nodeName) throws IOException {
@@ -103,14 +105,14 @@ public final class NodePasswords {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static ObjectNode secret(String nodeName, String password, String joinToken) {
+    private static ObjectNode secret(String nodeName, String hash, String joinToken) {
         ObjectNode secret = JsonMapper.shared().createObjectNode();
         secret.put("apiVersion", "v1")
                 .put("kind", "Secret")
                 .put("immutable", true)
                 .put("type", "Opaque");
         secret.putObject("metadata").put("name", secretName(nodeName)).put("namespace", "kube-system");
-        ObjectNode data = secret.putObject("data").put("hash", base64(NodePasswordHash.of(password)));
+        ObjectNode data = secret.putObject("data").put("hash", base64(hash));
         if (!joinToken.isEmpty()) {
             data.put(JOIN_TOKEN, base64(joinToken));
         }

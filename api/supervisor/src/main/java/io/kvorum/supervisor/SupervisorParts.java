@@ -22,4 +22,5 @@ public record SupervisorParts(
         BooleanSupplier isReady,
         ServingNames names,
         @Nullable NodeTunnels tunnels,
-        RevokedNodes revoked) {}
+        RevokedNodes revoked,
+        NameHolders holders) {}

@@ -108,7 +108,8 @@ class SupervisorTest {
                             }
                         },
                         tunnels,
-                        revoked),
+                        revoked,
+                        (_, _, _) -> true),
                 further(),
                 api,
                 CLOCK);

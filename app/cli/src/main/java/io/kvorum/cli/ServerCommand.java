@@ -12,6 +12,7 @@ import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfigReader;
 import io.kvorum.server.config.ServerOptions;
 import io.kvorum.server.config.Settings;
+import io.kvorum.server.host.CopyCheck;
 import io.kvorum.server.host.LocalHost;
 import io.kvorum.server.store.ServerReset;
 import java.io.PrintWriter;
@@ -60,7 +61,8 @@ final class ServerCommand implements Callable<Integer> {
         } else {
             new NodeProcess(settings, ServerCommand.class).run(true, host -> {
                 ServerConfig config = ServerConfigReader.read(settings, host);
-                return (tasks, _, awaitAddress) -> new ServerProcess(config, tasks, awaitAddress);
+                return (tasks, stopRequest, awaitAddress) ->
+                        new ServerProcess(config, tasks, awaitAddress, stopRequest::countDown);
             });
         }
         return 0;
@@ -78,6 +80,7 @@ final class ServerCommand implements Callable<Integer> {
                 out.flush();
             }));
         }
+        CopyCheck.forgetMember(config.dataDir());
         out.flush();
     }
 }

@@ -3,6 +3,7 @@ package io.kvorum.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.pki.ServerCertificates;
+import io.kvorum.pki.revocation.NodeBinding;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ final class CertificateCommandTest {
         certificates = ServerCertificates.open(data.resolve("server/tls"), clock);
         certificates.admin();
         certificates.etcdClient();
-        certificates.kubelet("h1", data.resolve("agent"));
+        certificates.kubelet(new NodeBinding("h1", ""), data.resolve("agent"));
     }
 
     private record Said(int exitCode, String out, String err) {}

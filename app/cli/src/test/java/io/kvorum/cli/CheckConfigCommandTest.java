@@ -36,11 +36,11 @@ final class CheckConfigCommandTest {
                 spec: {valuesContent: "ports: {web: {exposePort: 81}}"}
                 """);
 
-        assertThat(check(0))
+        assertThat(check(1))
                 .containsPattern("warning .* rootless has no effect")
                 .containsPattern("warning .*allow-privileged.* may restrict access")
                 .containsPattern("ignored .* v has no effect")
-                .containsPattern("warning +datastore")
+                .containsPattern("blocked +datastore")
                 .containsPattern("warning +registries .*mirror")
                 .containsPattern("warning .*config.toml.tmpl")
                 .containsPattern("warning .*broken.yaml")

@@ -35,6 +35,7 @@ import io.kvorum.server.health.AgentChecks;
 import io.kvorum.server.health.BootCheck;
 import io.kvorum.server.health.NodeChecks;
 import io.kvorum.server.health.ProblemPublisher;
+import io.kvorum.server.host.CopyCheck;
 import io.kvorum.server.node.AgentKubeconfigs;
 import io.kvorum.server.node.ControlPlaneAddresses;
 import io.kvorum.server.node.KubeletStartup;
@@ -119,6 +120,10 @@ public final class Agent implements RunningNode {
         Optional<ClusterSettings> last = NodeBootstrap.lastSettings(config.joiningNode());
         last.ifPresent(known -> config = config.forCluster(known.clusterCidrs()));
         JoiningNode node = config.joiningNode();
+        parts.started(
+                "copy check",
+                CopyCheck.ofAgent(config.dataDir(), node, KubeletStartup.KUBELET_PORT)
+                        .start(asked::countDown));
         RuntimeNetwork lastNetwork = last.map(RuntimeStartup::network).orElse(RuntimeNetwork.DEFAULT);
         NodeRuntime begun = parts.started(
                 "container runtime", KubeletStartup.startRuntime(config.dataDir(), config.node(), lastNetwork));

@@ -60,6 +60,7 @@ record BackupStartup(ServerConfig config, ServerCertificates certificates, Serve
                 api::summaries,
                 () -> Server.client("k3s-backup", api, identity),
                 membership::otherFullServers,
+                api.revokedNodes()::holder,
                 () -> Trust.forServers(certificates.serverAuthorities(), identity),
                 clock);
         var backups = new Backups(config.backups(), server, metrics);

@@ -45,6 +45,7 @@ import io.kvorum.server.health.HealthComponents;
 import io.kvorum.server.health.NodeChecks;
 import io.kvorum.server.health.ServerContext;
 import io.kvorum.server.host.C2CompilerPriority;
+import io.kvorum.server.host.CopyCheck;
 import io.kvorum.server.host.ServerPorts;
 import io.kvorum.server.node.ControlPlaneAddresses;
 import io.kvorum.server.node.KubeletStartup;
@@ -52,6 +53,7 @@ import io.kvorum.server.packaged.HelmControllerStartup;
 import io.kvorum.server.packaged.PackagedComponents;
 import io.kvorum.server.store.EmbeddedEtcd;
 import io.kvorum.server.store.ExternalDatastore;
+import io.kvorum.server.store.LiveSiteCheck;
 import io.kvorum.server.store.RemoteEtcd;
 import io.kvorum.server.store.ServerFiles;
 import io.kvorum.server.store.ServerStore;
@@ -118,9 +120,15 @@ final class Server implements AutoCloseable {
     /**
      * Locks and checks the data directory, and selects the datastore. If it throws, nothing is left open.
      *
+     * @param restart makes the process read the host again and create another server; must not block
      * @param portHolder a listener that holds the API port during a restart, and that this server stops; null for none
      */
-    Server(ServerConfig config, TaskRegistry taskRegistry, StartAttempt attempt, @Nullable HttpsServer portHolder) {
+    Server(
+            ServerConfig config,
+            TaskRegistry taskRegistry,
+            StartAttempt attempt,
+            Runnable restart,
+            @Nullable HttpsServer portHolder) {
         this.config = config;
         this.taskRegistry = taskRegistry;
         this.stopCheck = attempt.stopCheck();
@@ -141,10 +149,16 @@ final class Server implements AutoCloseable {
             directories.finish(clock.instant());
             StagedCaRotation.takeOver(config.serverDirectory(), config.agentDirectory(), clock.instant());
             guard = config.storeGuard(clock);
+            guard.rejectK3sEtcd();
             guard.checkSqlite();
             isUpgrade = !storageVersion.isOfThisRelease() && SelectedDatastore.hasLocalData(config.datastoreSettings());
             if (portHolder == null) {
                 ServerPorts.rejectTaken(config.listener());
+            }
+            parts.started("copy check", CopyCheck.ofServer(config).start(restart));
+            if (createsCluster()) {
+                LiveSiteCheck.rejectSecondCluster(
+                        config.listener().virtualAddresses(), config.listener().port());
             }
             if (config.runsAgent()) {
                 ServiceRuleRepair.run(ControlPlaneAddresses.of(config));
@@ -197,6 +211,13 @@ final class Server implements AutoCloseable {
         // Closed first, so that leadership moves before the other components stop.
         parts.started("lead", store::handOverLeadership);
         logProgress("the server is ready");
+    }
+
+    private boolean createsCluster() {
+        return !guard.hasServed()
+                && !config.cluster().joins()
+                && config.datastoreSettings().flags().endpoint().isEmpty()
+                && !SelectedDatastore.hasLocalData(config.datastoreSettings());
     }
 
     private boolean needsNetworkForStore() {
@@ -269,14 +290,20 @@ final class Server implements AutoCloseable {
                         clock),
                 datastore);
         health.forEach(this::started);
-        NodeRevocations revocations = started(
-                new NodeRevocations(store.store(), membership, cluster, api.revokedNodes(), api::secretsReadableBy));
+        ReloadableKeyManager identity = certificates.live(certificates.supervisor());
+        NodeRevocations revocations = started(new NodeRevocations(
+                store.store(),
+                membership,
+                cluster,
+                api.revokedNodes(),
+                api::secretsReadableBy,
+                () -> Trust.forServers(certificates.serverAuthorities(), identity)));
         List<ServerComponent> routed =
                 new ArrayList<>(List.of(membership, secrets, snapshots, certificateManager, revocations, volumes));
         routed.addAll(health);
         routed.addAll(backups.all());
         Supervisor supervisor = new SupervisorFactory(config, certificates, clock)
-                .of(token::password, api, certificateManager, tunnels, routed);
+                .of(token::password, api, certificateManager, revocations.names(), tunnels, routed);
         HttpsServer https = listen(
                 certificates, certificateManager.servingKeys(), revocations.guard(supervisor.auditedBy(api::audited)));
         revocations.enforceOn(https);
@@ -359,7 +386,8 @@ final class Server implements AutoCloseable {
             throws InterruptedException {
         config.failOver().announce();
         config.failOver().hostSilence().ifPresent(limit -> reportOutages(certificates, serving, limit));
-        @Nullable Kubelet kubelet = startVirtualIpsAndKubelet(node, certificates, serving);
+        var name = new OwnNodeName(config, serving.revocations().names(), certificates);
+        @Nullable Kubelet kubelet = startVirtualIpsAndKubelet(node, name, certificates, serving);
         awaitBootstrap(serving.api());
         plane.startLeaderTasks(serving.api(), store.store(), serving.names()::reserved, leaderWork(serving));
         if (config.roles()
@@ -368,7 +396,7 @@ final class Server implements AutoCloseable {
             awaitRunningPods(kubelet);
         }
         if (node != null) {
-            node.registerNodePassword(certificates, serving);
+            parts.started("node password", name.registerPassword());
         }
         serving.snapshots().start();
         serving.backups().all().forEach(component -> started(component).start());
@@ -388,15 +416,18 @@ final class Server implements AutoCloseable {
     }
 
     private @Nullable Kubelet startVirtualIpsAndKubelet(
-            @Nullable ServerNode node, ServerCertificates certificates, Serving serving) throws InterruptedException {
+            @Nullable ServerNode node, OwnNodeName name, ServerCertificates certificates, Serving serving)
+            throws InterruptedException {
         @Nullable VirtualIps started = null;
         if (VirtualIps.areConfigured(config)) {
             started = parts.started("virtual IPs", new VirtualIps(config, store.store(), certificates, serving));
             monitor.watch(started::problems);
             virtualIps = started;
         }
-        @Nullable Kubelet kubelet = node == null ? null : node.startKubelet(certificates, serving);
-        if (kubelet != null) {
+        @Nullable Kubelet kubelet = null;
+        if (node != null) {
+            name.claim(this::rejectStopped);
+            kubelet = node.startKubelet(certificates, serving, certificates.live(name.kubeletIdentity()));
             boot.follow(kubelet::hasStartingPods);
             KubeletStartup.addChecks(monitor, kubelet, config.dataDir(), config.node());
             if (started != null) {

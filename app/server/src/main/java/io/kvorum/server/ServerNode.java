@@ -7,25 +7,21 @@ import io.kvorum.drbd.NodeVolumes;
 import io.kvorum.kubelet.Kubelet;
 import io.kvorum.kubelet.NodeRuntime;
 import io.kvorum.membership.NodeRoles;
-import io.kvorum.membership.node.OwnNodePassword;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.dns.DnsService;
+import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.node.KubeletStartup;
 import io.kvorum.server.node.NodeShutdown;
 import io.kvorum.server.node.RegistryMirrorStartup;
 import io.kvorum.server.node.RuntimeStartup;
-import io.kvorum.supervisor.ClusterApi;
-import io.kvorum.supervisor.NodePasswords;
 import java.nio.file.Path;
 import java.time.InstantSource;
 
 /** Starts the components that make a server a node: container runtime, kubelet and registry mirror. Not thread-safe. */
 final class ServerNode {
-    private static final Path NODE_PASSWORD = Path.of("/etc/rancher/node/password");
-
     private final ServerConfig config;
     private final ShutdownStack parts;
     private final TaskRegistry taskRegistry;
@@ -44,14 +40,13 @@ final class ServerNode {
     }
 
     /** Starts this server's kubelet. A new cluster rejects its first node until the bootstrap objects exist; the kubelet retries. */
-    Kubelet startKubelet(ServerCertificates certificates, Serving serving) throws InterruptedException {
+    Kubelet startKubelet(ServerCertificates certificates, Serving serving, ReloadableKeyManager identity)
+            throws InterruptedException {
         ApiServer api = serving.api();
         Path directory = config.agentDirectory();
         String name = config.node().name();
         var clients = new KubeletStartup.Clients(
-                parts.started(
-                        "kubelet client",
-                        Server.client("kubelet", api, certificates.live(certificates.kubelet(name, directory)))),
+                parts.started("kubelet client", Server.client("kubelet", api, identity)),
                 parts.started(
                         "service proxy client",
                         Server.client("kube-proxy", api, certificates.live(certificates.kubeProxy(directory)))));
@@ -72,7 +67,7 @@ final class ServerNode {
                     .start();
         }
         Kubelet kubelet = parts.started(
-                "kubelet", KubeletStartup.start(config, certificates, clients, runtime, taskRegistry, clock));
+                "kubelet", KubeletStartup.start(config, certificates, identity, clients, runtime, taskRegistry, clock));
         api.showLocalPods(new LocalPodStatuses(kubelet::actualStatus, kubelet::waitingPods));
         NodeVolumes volumes = parts.started(
                 "volume copies",
@@ -83,24 +78,16 @@ final class ServerNode {
                 BackupStartup.onNode(
                         kubelet,
                         certificates.serverAuthorities(),
-                        certificates.live(certificates.kubelet(name, directory)),
+                        identity,
                         serving.backups().backups()));
         if (config.cluster().sharesImages()) {
             new RegistryMirrorStartup(
                             KubeletStartup.listener(config, certificates),
-                            certificates.live(certificates.kubelet(name, directory)),
+                            identity,
                             certificates.serverAuthorities(),
                             kubelet)
                     .start(parts, runtime);
         }
         return kubelet;
-    }
-
-    /** Registers this node's password. Runs after the node is ready, because hashing takes half a second on a slow CPU. */
-    void registerNodePassword(ServerCertificates certificates, Serving serving) {
-        var passwords = new NodePasswords(new ClusterApi(serving.api(), certificates.supervisor()));
-        String name = config.node().name();
-        Runnable revokeAgent = () -> serving.revocations().revokeAgentsNamed(name);
-        parts.started("node password", new OwnNodePassword(NODE_PASSWORD, passwords, name, revokeAgent));
     }
 }

@@ -27,6 +27,7 @@ public final class ServerProcess implements RunningNode {
     private final ServerConfig config;
     private final TaskRegistry tasks;
     private final Runnable awaitAddress;
+    private final Runnable restart;
     /** The running server. Empty during a restart, so that the previous server's memory can be collected. */
     private final Queue<Server> running = new ArrayDeque<>(1);
 
@@ -34,12 +35,14 @@ public final class ServerProcess implements RunningNode {
      * Starts the server, and returns when the node is ready to run pods. An interrupt cancels the start.
      *
      * @param awaitAddress returns when the host has the node's address
+     * @param restart makes the process create another instance; must not block
      * @throws OperatorError if startup fails; nothing is left running
      */
-    public ServerProcess(ServerConfig config, TaskRegistry tasks, Runnable awaitAddress) {
+    public ServerProcess(ServerConfig config, TaskRegistry tasks, Runnable awaitAddress, Runnable restart) {
         this.config = config;
         this.tasks = tasks;
         this.awaitAddress = awaitAddress;
+        this.restart = restart;
         running.add(start(new StartAttempt(null, () -> {}), null));
     }
 
@@ -91,7 +94,7 @@ public final class ServerProcess implements RunningNode {
 
     /** Starts a server, and a second one if the etcd member turns out to be damaged, to replace it or report the remedy. */
     private Server start(StartAttempt attempt, @Nullable HttpsServer portHolder) {
-        var next = new Server(config, tasks, attempt, portHolder);
+        var next = new Server(config, tasks, attempt, restart, portHolder);
         try {
             startComponents(next);
             return next;

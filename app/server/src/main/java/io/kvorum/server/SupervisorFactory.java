@@ -8,6 +8,7 @@ import io.kvorum.server.config.ServerConfig;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.ClusterSettings;
 import io.kvorum.supervisor.JoinTokens;
+import io.kvorum.supervisor.NameHolders;
 import io.kvorum.supervisor.NodeTunnels;
 import io.kvorum.supervisor.RestrictedApi;
 import io.kvorum.supervisor.Route;
@@ -31,6 +32,7 @@ record SupervisorFactory(ServerConfig config, ServerCertificates certificates, I
             Supplier<String> password,
             ApiServer api,
             ServingNames names,
+            NameHolders holders,
             @Nullable NodeTunnels tunnels,
             List<ServerComponent> parts) {
         List<Route> routes =
@@ -45,7 +47,8 @@ record SupervisorFactory(ServerConfig config, ServerCertificates certificates, I
                         api::isReady,
                         names,
                         tunnels,
-                        api.revokedNodes()),
+                        api.revokedNodes(),
+                        holders),
                 routes,
                 config.roles().servesApi() ? api : new RestrictedApi(api),
                 clock);

@@ -3,6 +3,7 @@ package io.kvorum.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.certificates.revocation.NodeNames;
 import io.kvorum.certificates.revocation.RevocationClient;
 import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;
@@ -14,16 +15,18 @@ import io.kvorum.membership.node.JoiningNode;
 import io.kvorum.membership.node.NodeBootstrap;
 import io.kvorum.membership.node.NodeCertificateRenewal;
 import io.kvorum.membership.node.NodeCredentials;
-import io.kvorum.membership.node.OwnNodePassword;
+import io.kvorum.membership.node.NodePassword;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.host.FreePorts;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.pki.LeafProfile;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.Trust;
 import io.kvorum.pki.revocation.NodeBinding;
+import io.kvorum.server.store.LiveSiteCheck;
 import io.kvorum.supervisor.NodePasswords;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -228,18 +231,118 @@ class NodeRevocationTest {
     }
 
     @Test
-    void serverRevokesAnAgentThatTookItsNameFirst() throws Exception {
-        Client agent = client(bootstrap("h").credentials().kubelet());
+    void serverInheritsNothingFromAnAgentThatTookItsNameFirst() throws Exception {
+        List<Client> agent = new ArrayList<>(clients(join("h")));
+        agent.add(podOn("h"));
+        NodeNames names = server.revocations.names();
 
-        parts.started(
-                "password",
-                new OwnNodePassword(
-                        hosts.resolve("password"),
-                        new NodePasswords(server.cluster),
-                        "h",
-                        () -> server.revocations.revokeAgentsNamed("h")));
+        names.claim("h", () -> "of the server");
 
-        await(() -> agent.status("/api") == 401);
+        assertStatus(agent, 401);
+        assertThat(server.cluster.find("/api/v1/nodes/h")).isEmpty();
+        assertThat(names.isOfServer("h")).isTrue();
+        assertStatus(List.of(serversKubelet("h")), 200);
+    }
+
+    @Test
+    void serverUsesARevokedNameWithoutBeingTakenForAnOldAgent() throws Exception {
+        admin.revoke("l", true);
+
+        server.revocations.names().claim("l", () -> "of the server");
+
+        assertStatus(List.of(serversKubelet("l")), 200);
+        assertThat(admin.revoke("l2", true).unboundAgents()).doesNotContainValue("l");
+    }
+
+    @Test
+    void promotedAgentKeepsItsNodeAndAReinstalledServerContinuesIt() throws Exception {
+        NodeNames names = server.revocations.names();
+        Path host = Files.createTempDirectory(hosts, "m");
+        Client agent = client(bootstrap("m", host, host).credentials().kubelet());
+        create("/api/v1/nodes", "{'metadata':{'name':'m'}}");
+
+        String password = NodePassword.ensure(host.resolve("password"));
+
+        names.claim("m", () -> password);
+        names.register("m", password);
+
+        assertStatus(List.of(agent), 200);
+        assertThat(server.cluster.find("/api/v1/nodes/m")).isPresent();
+
+        server.cluster.patch(
+                "/api/v1/nodes/m", json("{'metadata':{'labels':{'node-role.kubernetes.io/etcd':'true'}}}"));
+        names.claim("m", () -> "of the next server");
+        names.register("m", "of the next server");
+
+        assertThat(server.cluster.find("/api/v1/nodes/m")).isPresent();
+        assertStatus(List.of(serversKubelet("m")), 200);
+    }
+
+    @Test
+    void nextHolderOfADeletedNodesNameInheritsNothingButTheSameHostKeepsAll() throws Exception {
+        Path first = Files.createTempDirectory(hosts, "n");
+        List<Client> former =
+                new ArrayList<>(clients(bootstrap("n", first, first).credentials()));
+        former.add(podOn("n"));
+        var passwords = new NodePasswords(server.cluster);
+
+        passwords.delete("n");
+        former.addAll(clients(bootstrap("n", Files.createTempDirectory(hosts, "reinstalled"), first)
+                .credentials()));
+
+        assertStatus(former, 200);
+        assertThat(server.revoked.holder("n")).isEqualTo("n");
+
+        passwords.delete("n");
+        List<Client> next = clients(join("n"));
+
+        assertStatus(former, 401);
+        assertStatus(next, 200);
+        assertThat(server.revoked.holder("n")).isNotEqualTo("n");
+    }
+
+    @Test
+    void nameThatAnEarlierReleaseHasReleasedIsRecognizedByItsVolumes() throws Exception {
+        create("/api/v1/persistentvolumes", """
+                {'metadata':{'name':'o','annotations':{'local.path.provisioner/selected-node':'o'}},
+                 'spec':{'accessModes':['ReadWriteOnce'],'capacity':{'storage':'1Mi'},'hostPath':{'path':'/o'}}}""");
+
+        join("o");
+
+        assertThat(server.revoked.holder("o")).isNotEqualTo("o");
+    }
+
+    @Test
+    void agentHoldsItsNameAgainWhenItStartsAfterItsNodeWasDeleted() throws Exception {
+        NodeBootstrap bootstrap = bootstrap("p");
+        NodeCredentials credentials = bootstrap.credentials();
+        new NodePasswords(server.cluster).delete("p");
+
+        parts.started("renewal", new NodeCertificateRenewal(bootstrap, credentials))
+                .start();
+
+        Client administrator = client(new ReloadableKeyManager(server.certificates.admin()));
+        await(() -> administrator.status("/api/v1/namespaces/kube-system/secrets/p.node-password.k3s") == 200);
+        assertThatThrownBy(() -> join("p")).hasMessageContaining("another host has joined as p");
+    }
+
+    @Test
+    void memberHoldsItsNameWithoutANode() {
+        assertThatThrownBy(() -> join("server")).isInstanceOf(JoinRejected.class);
+    }
+
+    @Test
+    void firstStartIsRefusedBesideAServerAtTheVirtualIp() {
+        List<String> virtualIp = List.of(server.url.getHost());
+
+        assertThatThrownBy(() -> LiveSiteCheck.rejectSecondCluster(virtualIp, server.url.getPort()))
+                .hasMessageContaining("--server " + server.url);
+        LiveSiteCheck.rejectSecondCluster(virtualIp, FreePorts.port());
+    }
+
+    private Client serversKubelet(String node) {
+        return client(new ReloadableKeyManager(
+                server.certificates.kubelet(server.revocations.names().binding(node), hosts)));
     }
 
     @Test
@@ -286,8 +389,12 @@ class NodeRevocationTest {
 
     private NodeBootstrap bootstrap(String name) throws IOException {
         Path host = Files.createTempDirectory(hosts, name);
+        return bootstrap(name, host, host);
+    }
+
+    private NodeBootstrap bootstrap(String name, Path host, Path ofPassword) {
         return new NodeBootstrap(
-                new JoiningNode(name, List.of("192.0.2.1"), server.url, host, host.resolve("password")),
+                new JoiningNode(name, List.of("192.0.2.1"), server.url, host, ofPassword.resolve("password")),
                 new ServerToken(null, "node", "for-agents"),
                 server.certificates.serverAuthorities(),
                 server.url,

@@ -99,7 +99,8 @@ class NodeTunnelTest {
                         () -> true,
                         ServingNames.fixed(List.of()),
                         ofServer,
-                        new RevokedNodes()),
+                        new RevokedNodes(),
+                        (_, _, _) -> true),
                 List.of(),
                 exchange -> exchange.respond(404, "text/plain", new byte[0]),
                 InstantSource.system());

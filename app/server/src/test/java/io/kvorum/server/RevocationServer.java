@@ -22,6 +22,7 @@ import io.kvorum.model.host.FreePorts;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
+import io.kvorum.pki.revocation.RevokedNodes;
 import io.kvorum.registry.request.ValueEncryption;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.ClusterApi;
@@ -47,6 +48,7 @@ final class RevocationServer implements AutoCloseable {
     final Store store;
     final ClusterApi cluster;
     final NodeRevocations revocations;
+    final RevokedNodes revoked;
     final URI url;
     private final ShutdownStack parts = new ShutdownStack();
 
@@ -76,12 +78,21 @@ final class RevocationServer implements AutoCloseable {
         var etcd = plane.openStore(names, member, origin).store();
         store = etcd;
         assertThat(EmbeddedStoreStartup.awaitLeader(etcd, START_LIMIT)).isTrue();
+        etcd.members()
+                .describeSelf(member.name(), List.of("https://127.0.0.1:2380"), List.of("https://127.0.0.1:2379"));
         var membership = new EtcdMembership(directory, etcd, member, address.getPort(), true);
         ApiServer api = plane.startApi(store, membership, KubeletTunnels.none(), ValueEncryption.none(), () -> false);
         cluster = new ClusterApi(api, certificates.supervisor());
+        revoked = api.revokedNodes();
         revocations = parts.started(
                 "revocations",
-                new NodeRevocations(store, membership, cluster, api.revokedNodes(), api::secretsReadableBy));
+                new NodeRevocations(
+                        store,
+                        membership,
+                        cluster,
+                        api.revokedNodes(),
+                        api::secretsReadableBy,
+                        () -> Trust.forLocalAdmin(directory.resolve("tls"))));
         var supervisor = new Supervisor(
                 new SupervisorParts(
                         directory,
@@ -101,7 +112,8 @@ final class RevocationServer implements AutoCloseable {
                         () -> true,
                         ServingNames.fixed(List.of()),
                         null,
-                        api.revokedNodes()),
+                        api.revokedNodes(),
+                        revocations.names()),
                 revocations.routes(),
                 api,
                 clock);

@@ -1,5 +1,6 @@
 package io.kvorum.pki;
 
+import io.kvorum.pki.revocation.NodeBinding;
 import java.util.List;
 import java.util.Set;
 
@@ -32,5 +33,11 @@ public record LeafProfile(String commonName, List<String> organizations, List<St
 
     public static LeafProfile peer(String commonName, List<String> names) {
         return new LeafProfile(commonName, List.of(), names, Set.of(Usage.SERVER, Usage.CLIENT));
+    }
+
+    /** Returns the profile of a kubelet's client certificate, on a server or an agent. */
+    public static LeafProfile kubelet(NodeBinding binding) {
+        return new LeafProfile(
+                "system:node:" + binding.node(), List.of("system:nodes"), List.of(binding.uri()), Set.of(Usage.CLIENT));
     }
 }

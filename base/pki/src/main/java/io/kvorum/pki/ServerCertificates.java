@@ -2,6 +2,7 @@ package io.kvorum.pki;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.model.task.Threads;
+import io.kvorum.pki.revocation.NodeBinding;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -177,11 +178,9 @@ public final class ServerCertificates {
                 LeafProfile.client("system:auth-proxy"));
     }
 
-    public Identity kubelet(String nodeName, Path agentDirectory) {
-        return leaves.ensure(
-                new LeafFiles(agentDirectory, "client-kubelet"),
-                clientCa,
-                LeafProfile.client("system:node:" + nodeName, "system:nodes"));
+    /** Returns the kubelet's client certificate. With another binding, its key managers get the new one. */
+    public Identity kubelet(NodeBinding binding, Path agentDirectory) {
+        return leaves.ensure(new LeafFiles(agentDirectory, "client-kubelet"), clientCa, LeafProfile.kubelet(binding));
     }
 
     public Identity kubeProxy(Path agentDirectory) {

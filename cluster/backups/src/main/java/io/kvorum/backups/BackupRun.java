@@ -48,6 +48,8 @@ final class BackupRun {
     private final List<Location> locations = new ArrayList<>();
 
     private final Map<String, SavedVolume> volumes = new ConcurrentHashMap<>();
+    /** The hosts for which the repositories were selected, by node name. */
+    private final Map<String, String> holders = new ConcurrentHashMap<>();
 
     BackupRun(BackupContext context, BackupCatalogue catalogue, Consumer<String> progress) {
         this.context = context;
@@ -134,7 +136,9 @@ final class BackupRun {
                     ? listed.on(context.site().leastUsedNode(List.of()).orElse(""))
                     : listed;
             String name = volume.volume().name();
-            String repository = catalogue.keys().repository(draft.cluster(), volume.node(), name, damaged);
+            String holder =
+                    holders.computeIfAbsent(volume.node(), context.server().holders());
+            String repository = catalogue.keys().repository(draft.cluster(), holder, name, damaged);
             var entry = new SavedVolume(
                     volume, repository, catalogue.keys().password(repository), draft.time(), VolumeResult.of(name, ""));
             Optional<SavedVolume> done = attempt.flatMap(each -> each.volume(name))
@@ -173,6 +177,10 @@ final class BackupRun {
             } catch (IOException | EnvironmentFailed e) {
                 enter(entry.failed(BackupFailed.describe(e)));
             }
+        }
+        if (!context.server().holders().apply(node).equals(holders.get(node))) {
+            assignments.keySet().forEach(entry -> enter(entry.failed("another host has joined as node " + node)));
+            return;
         }
         progress.accept("saving the volumes of node " + node);
         Iterator<VolumeResult> results = context.jobs()

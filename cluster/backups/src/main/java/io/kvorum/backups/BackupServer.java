@@ -16,6 +16,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param content null if the datastore is external
  * @param password the server token's current password
  * @param client an in-process client for the node proxy
+ * @param holders distinguishes the hosts that have had a node name
  * @param tls authenticates to other servers
  */
 public record BackupServer(
@@ -40,6 +42,7 @@ public record BackupServer(
         ObjectSource objects,
         Supplier<KubernetesClient> client,
         Supplier<List<String>> otherServers,
+        UnaryOperator<String> holders,
         Supplier<SSLContext> tls,
         InstantSource clock) {
     String clusterId() throws IOException {

@@ -55,6 +55,7 @@ public final class Backups implements ServerComponent {
                     }
                 },
                 server.urls(),
+                server.holders(),
                 settings.timeout());
         this.context = new BackupContext(
                 settings,

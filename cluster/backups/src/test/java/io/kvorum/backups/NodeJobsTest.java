@@ -40,6 +40,7 @@ class NodeJobsTest {
                 return "{}";
             },
             List.of("https://server"),
+            node -> node,
             Duration.ofMinutes(1));
     private final HttpClient client = HttpClient.newHttpClient();
 

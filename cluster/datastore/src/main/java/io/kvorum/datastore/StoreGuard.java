@@ -81,6 +81,17 @@ public final class StoreGuard {
         return Files.exists(KnownServersFile.in(server)) || StoreOrigin.hasVoted(server);
     }
 
+    /** @throws OperatorError if the data directory has the files of K3s's embedded etcd, which must not pass for damaged ones */
+    public void rejectK3sEtcd() {
+        Path etcd = StoreOrigin.storeDirectory(server);
+        if (Files.isRegularFile(etcd.resolve("member/snap/db")) && !isNewClusterAllowed()) {
+            throw new OperatorError(
+                    ("%s has the files of K3s's embedded etcd, which Kvorum cannot use and has not changed. Start K3s again, and"
+                                    + " migrate with a snapshot as in docs/operating/k3s.md")
+                            .formatted(etcd));
+        }
+    }
+
     public boolean isNewClusterAllowed() {
         return Files.exists(newClusterFile);
     }

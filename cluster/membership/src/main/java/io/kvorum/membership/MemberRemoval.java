@@ -1,7 +1,9 @@
 package io.kvorum.membership;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ObjectApi;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.UnaryOperator;
@@ -43,7 +46,12 @@ public final class MemberRemoval implements AutoCloseable {
 
     private final BackgroundTask task;
 
-    record Change(String node, boolean isGone) {}
+    /** @param deletedAfter the last resourceVersion of a deleted Node */
+    record Change(String node, OptionalLong deletedAfter) {
+        Change(String node) {
+            this(node, OptionalLong.empty());
+        }
+    }
 
     /** Removes a server's member from the store. */
     interface Departure {
@@ -67,9 +75,9 @@ public final class MemberRemoval implements AutoCloseable {
         this.departure = departure;
         informers.of(Node.class).onChange((before, after) -> {
             if (after == null && before != null) {
-                changes.offer(new Change(before.getMetadata().getName(), true));
+                changes.offer(new Change(before.getMetadata().getName(), OptionalLong.of(version(before))));
             } else if (after != null && concernsUs(after)) {
-                changes.offer(new Change(after.getMetadata().getName(), false));
+                changes.offer(new Change(after.getMetadata().getName()));
             }
         });
         this.task = BackgroundTask.named("member-removal")
@@ -124,8 +132,8 @@ public final class MemberRemoval implements AutoCloseable {
     }
 
     void look(Change change) {
-        if (change.isGone()) {
-            forgetPassword(change.node());
+        if (change.deletedAfter().isPresent()) {
+            forgetPassword(change.node(), change.deletedAfter().getAsLong());
             return;
         }
         Node node = client.nodes().withName(change.node()).get();
@@ -169,12 +177,19 @@ public final class MemberRemoval implements AutoCloseable {
                 present -> change.apply(new NodeBuilder(present)).build());
     }
 
-    /** Deletes the node's password, because the next node with this name is a different host. */
-    private void forgetPassword(String node) {
-        client.secrets()
+    /** Releases the name for another host, unless one has taken it since. */
+    private void forgetPassword(String node, long deletedAfter) {
+        var password = client.secrets()
                 .inNamespace("kube-system")
-                .withName(node.toLowerCase(Locale.ROOT) + ".node-password.k3s")
-                .delete();
+                .withName(node.toLowerCase(Locale.ROOT) + ".node-password.k3s");
+        Secret stored = password.get();
+        if (stored != null && version(stored) < deletedAfter) {
+            password.delete();
+        }
+    }
+
+    private static long version(HasMetadata object) {
+        return Long.parseLong(object.getMetadata().getResourceVersion());
     }
 
     @Override

@@ -42,7 +42,7 @@ class MemberRemovalTest {
         try (KubernetesClient client = Clients.inProcess(this::answer, List.of());
                 var informers = new Informers(client);
                 var removal = new MemberRemoval(client, informers, MemberRemoval.Departure.none())) {
-            removal.look(new MemberRemoval.Change("h1", false));
+            removal.look(new MemberRemoval.Change("h1"));
         }
 
         assertThat(writes).hasSize(2).last().asString().contains("wrangler.cattle.io/managed-etcd-controller");
@@ -61,7 +61,7 @@ class MemberRemovalTest {
         try (KubernetesClient client = Clients.inProcess(this::answer, List.of());
                 var informers = new Informers(client);
                 var removal = new MemberRemoval(client, informers, (member, _) -> removed.add(member))) {
-            removal.look(new MemberRemoval.Change("h1", false));
+            removal.look(new MemberRemoval.Change("h1"));
         }
 
         assertThat(String.join("", removed)).isEqualTo(expected);

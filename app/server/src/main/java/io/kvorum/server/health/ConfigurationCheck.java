@@ -22,8 +22,8 @@ import io.kvorum.server.node.KubeletStartup;
 import io.kvorum.server.node.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -95,11 +95,10 @@ public final class ConfigurationCheck {
                     () -> KubeletStartup.podNetwork(config.cluster().flannelBackend()));
             checkNode(config.dataDir(), config.node());
         }
-        if (Files.isRegularFile(config.serverDirectory().resolve("db/etcd/member/snap/db"))) {
-            add(
-                    Result.WARNING,
-                    "datastore",
-                    "the files of K3s's embedded etcd cannot be used; migrate with a snapshot, as in docs/operating/k3s.md");
+        try {
+            config.storeGuard(InstantSource.system()).rejectK3sEtcd();
+        } catch (OperatorError e) {
+            add(Result.BLOCKED, "datastore", String.valueOf(e.getMessage()));
         }
         try {
             ManifestPreview.of(config.serverDirectory().resolve("manifests"), Set.copyOf(config.disabled()))

@@ -162,15 +162,14 @@ public final class KubeletStartup {
     public static Kubelet start(
             ServerConfig config,
             ServerCertificates certificates,
+            ReloadableKeyManager identity,
             Clients clients,
             NodeRuntime runtime,
             TaskRegistry tasks,
             InstantSource clock)
             throws InterruptedException {
         ClusterNetwork network = config.network();
-        var keys = new Keys(
-                certificates.live(certificates.kubelet(config.node().name(), config.agentDirectory())),
-                servingKeys(config, certificates));
+        var keys = new Keys(identity, servingKeys(config, certificates));
         return start(
                 new NodeSetup(
                         config.dataDir(),

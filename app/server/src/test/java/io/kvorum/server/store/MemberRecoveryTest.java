@@ -230,7 +230,8 @@ class MemberRecoveryTest {
                 () -> true,
                 ServingNames.fixed(List.of()),
                 null,
-                new RevokedNodes());
+                new RevokedNodes(),
+                (_, _, _) -> true);
         var keys = new ReloadableKeyManager(certificates.apiServing(
                 new ServerCertificates.Names("h2", List.of("kubernetes.default"), List.of(), "kvorum://member/2")));
         HttpsServer listener = peers.started(

@@ -90,7 +90,8 @@ class ServerJoinTest {
                         () -> true,
                         ServingNames.fixed(List.of()),
                         null,
-                        new RevokedNodes()),
+                        new RevokedNodes(),
+                        (_, _, _) -> true),
                 new MemberEndpoints(new NoJoins()).routes(),
                 exchange -> exchange.respond(404, "text/plain", new byte[0]),
                 CLOCK);

@@ -55,6 +55,12 @@ public final class RevokedNodes {
         return revocation.isBlocked() ? Optional.empty() : Optional.of(new NodeBinding(node, revocation.generation()));
     }
 
+    /** Returns a text that differs for each holder of the name. For the first one it is the name. */
+    public String holder(String node) {
+        Revocation revocation = byNode.get(node);
+        return revocation == null ? node : node + "/" + revocation.generation();
+    }
+
     public boolean rejectsCertificate(String node, X509Certificate certificate) {
         if (!byNode.containsKey(node)) {
             return false;

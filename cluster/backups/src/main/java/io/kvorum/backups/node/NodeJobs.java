@@ -45,6 +45,7 @@ public final class NodeJobs {
 
     private record Grant(
             String node,
+            String holder,
             NodeJob job,
             Map<String, NodeAccess> repositories,
             Semaphore requests,
@@ -52,16 +53,20 @@ public final class NodeJobs {
 
     private final UnaryOperator<String> kubelets;
     private final String serverUrls;
+    private final UnaryOperator<String> holders;
     private final Duration timeout;
     private final Map<String, Grant> grants = new ConcurrentHashMap<>();
 
     /**
      * @param kubelets posts to a path of the node proxy, and returns the response
      * @param serverUrls the addresses at which a node may reach this server
+     * @param holders distinguishes the hosts that have had a node name
      */
-    public NodeJobs(UnaryOperator<String> kubelets, List<String> serverUrls, Duration timeout) {
+    public NodeJobs(
+            UnaryOperator<String> kubelets, List<String> serverUrls, UnaryOperator<String> holders, Duration timeout) {
         this.kubelets = kubelets;
         this.serverUrls = String.join(",", serverUrls);
+        this.holders = holders;
         this.timeout = timeout;
     }
 
@@ -86,7 +91,8 @@ public final class NodeJobs {
                             each.item().volume().name(), new NodeAccess(files, kind == NodeJob.Kind.BACKUP)));
         }
         var job = new NodeJob(kind, assignments.stream().map(Assignment::item).toList());
-        var grant = new Grant(node, job, repositories, new Semaphore(MAX_REQUESTS), new ArrayBlockingQueue<>(1));
+        var grant = new Grant(
+                node, holders.apply(node), job, repositories, new Semaphore(MAX_REQUESTS), new ArrayBlockingQueue<>(1));
         Stream<String> names = job.items().stream().map(item -> item.volume().name());
         String id = UUID.randomUUID().toString();
         grants.put(id, grant);
@@ -147,7 +153,8 @@ public final class NodeJobs {
         Grant grant = exchange.query()
                 .first("job")
                 .map(grants::get)
-                .filter(each -> each.node().equals(caller.nodeName()))
+                .filter(each ->
+                        each.node().equals(caller.nodeName()) && each.holder().equals(holders.apply(each.node())))
                 .orElseThrow(() -> new RequestRejected(403, "this node has no such backup job"));
         if (!grant.requests().tryAcquire()) {
             throw new RequestRejected(429, "too many requests for one backup job");

@@ -26,11 +26,15 @@ public record BackupKeys(String token, String key) {
         return "volumes/" + Sha256.hex(cluster).substring(0, 12) + "-";
     }
 
-    /** A volume gets a new repository on another node, so that its former node cannot read new data, and after damage. */
-    public String repository(String cluster, String node, String volume, Collection<String> damaged) {
+    /**
+     * A volume gets a new repository on another host, so that neither host can read the other's data, and after damage.
+     *
+     * @param holder the name of the node, and which host has it
+     */
+    public String repository(String cluster, String holder, String volume, Collection<String> damaged) {
         return IntStream.rangeClosed(0, damaged.size())
                 .mapToObj(generation -> repositoryPrefix(cluster)
-                        + derive("name " + node + " " + volume + " " + generation)
+                        + derive("name " + holder + " " + volume + " " + generation)
                                 .substring(0, 20))
                 .filter(name -> !damaged.contains(name))
                 .findFirst()

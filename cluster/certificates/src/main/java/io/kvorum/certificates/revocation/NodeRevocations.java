@@ -1,9 +1,13 @@
 package io.kvorum.certificates.revocation;
 
 import io.kvorum.http.Endpoint;
+import io.kvorum.http.Exchange;
 import io.kvorum.http.HttpsServer;
 import io.kvorum.http.QueryParameters;
+import io.kvorum.http.client.ServerClient;
 import io.kvorum.http.client.ServerJson;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.model.Revision;
 import io.kvorum.model.task.BackgroundTask;
@@ -16,13 +20,19 @@ import io.kvorum.supervisor.NodeIdentities;
 import io.kvorum.supervisor.RequestRejected;
 import io.kvorum.supervisor.Route;
 import io.kvorum.supervisor.ServerComponent;
+import io.kvorum.supervisor.SupervisorCaller;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -32,6 +42,8 @@ public final class NodeRevocations implements ServerComponent {
     static final String ALLOW = "/v1-k3s/node/allow";
     static final String SYNC = "/v1-k3s/node/sync";
 
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRevocations.class);
+    private static final Duration SYNC_LIMIT = Duration.ofSeconds(3);
     private static final Duration WATCH_TIMEOUT = Duration.ofMinutes(1);
 
     private final Store store;
@@ -40,6 +52,8 @@ public final class NodeRevocations implements ServerComponent {
     private final RevokedNodes revoked;
     private final RevocationFilter filter;
     private final NodeRevoker revoker;
+    private final NodeNames names;
+    private final Supplier<SSLContext> tls;
     private final BackgroundTask task = BackgroundTask.named("node-revocations")
             .continuously()
             .expecting(StoreException.class)
@@ -53,19 +67,23 @@ public final class NodeRevocations implements ServerComponent {
      * Loads the revocations from the local replica, so that they apply to the first request.
      *
      * @param readableSecrets maps the Secrets that a node can read to the user that can read them
+     * @param tls authenticates to the other servers
      */
     public NodeRevocations(
             Store store,
             ClusterMembership membership,
             ClusterApi cluster,
             RevokedNodes revoked,
-            Function<String, SortedMap<String, String>> readableSecrets) {
+            Function<String, SortedMap<String, String>> readableSecrets,
+            Supplier<SSLContext> tls) {
         this.store = store;
         this.records = new RevocationStore(store);
         this.membership = membership;
         this.revoked = revoked;
         this.filter = new RevocationFilter(revoked);
-        this.revoker = new NodeRevoker(records, cluster, membership, readableSecrets, this::catchUp);
+        this.revoker = new NodeRevoker(records.documents(), cluster, membership, readableSecrets, this::catchUp);
+        this.names = new NodeNames(store, cluster, revoker, revoked, this::enforceEverywhere);
+        this.tls = tls;
         load(store.status().revision());
     }
 
@@ -85,9 +103,8 @@ public final class NodeRevocations implements ServerComponent {
         task.start();
     }
 
-    /** Revokes all certificates that agents have for this name, which now belongs to a server. */
-    public void revokeAgentsNamed(String node) {
-        revoker.startGeneration(node);
+    public NodeNames names() {
+        return names;
     }
 
     @Override
@@ -98,7 +115,19 @@ public final class NodeRevocations implements ServerComponent {
                         query -> revoker.revoke(
                                 node(query), query.first("force").orElse("").equals("true"))),
                 route(ALLOW, query -> revoker.allow(node(query))),
-                route(SYNC, _ -> JsonMapper.shared().createObjectNode()));
+                route(SYNC, _ -> JsonMapper.shared().createObjectNode()),
+                new Route(NodeIdentities.PASSWORD_PATH, List.of("POST"), Route.Access.NODES, this::keepPassword));
+    }
+
+    private void keepPassword(SupervisorCaller caller, Exchange exchange) throws IOException {
+        String node = caller.nodeName();
+        String password =
+                exchange.requestHeaders().first(NodeIdentities.PASSWORD_HEADER).orElse("");
+        if (node == null || password.isEmpty()) {
+            throw new RequestRejected(400, "the request needs a node's certificate and its password");
+        }
+        names.keep(node, password);
+        ServerJson.respond(exchange, 200, JsonMapper.shared().createObjectNode());
     }
 
     private interface Action {
@@ -135,6 +164,22 @@ public final class NodeRevocations implements ServerComponent {
                 task.idle(() -> changes.next(WATCH_TIMEOUT))
                         .filter(batch -> !batch.events().isEmpty())
                         .ifPresent(batch -> load(batch.upTo()));
+            }
+        }
+    }
+
+    /** A server that does not respond enforces the revocations as soon as its replica has them. */
+    private void enforceEverywhere() {
+        catchUp();
+        for (String other : membership.otherFullServers()) {
+            try {
+                var _ = new ServerClient(URI.create(other), tls.get())
+                        .send(ServerRequest.post(SYNC).within(SYNC_LIMIT));
+            } catch (ServerRequestFailed failure) {
+                LOG.atWarn()
+                        .addKeyValue("server", other)
+                        .addKeyValue("reason", failure.getMessage())
+                        .log("a server has not confirmed that a node name has a new holder");
             }
         }
     }

@@ -26,7 +26,7 @@ final class NodeRevoker {
     /** Keeps a revocation below the datastore's size limit. */
     private static final int MAX_SECRETS = 2000;
 
-    private final RevocationStore records;
+    private final NodeDocuments records;
     private final ClusterApi cluster;
     private final NodePasswords passwords;
     private final ClusterMembership membership;
@@ -35,7 +35,7 @@ final class NodeRevoker {
 
     /** @param enforce returns when this server enforces the stored revocations */
     NodeRevoker(
-            RevocationStore records,
+            NodeDocuments records,
             ClusterApi cluster,
             ClusterMembership membership,
             Function<String, SortedMap<String, String>> readableSecrets,
@@ -79,6 +79,22 @@ final class NodeRevoker {
         return startGeneration(node);
     }
 
+    /**
+     * Ends the access of the host that has had the name, and deletes its Node, password and pods.
+     *
+     * @param enforceEverywhere returns when all reachable servers enforce the stored revocations
+     */
+    void replaceHost(String node, Runnable enforceEverywhere) throws IOException {
+        startGeneration(node);
+        enforceEverywhere.run();
+        List<JsonNode> pods = pods(node);
+        if (!pods.isEmpty()) {
+            records.update(node, document -> addPods(document, pods));
+            enforceEverywhere.run();
+        }
+        deleteObjects(node, pods);
+    }
+
     ObjectNode startGeneration(String node) {
         String generation = ServerToken.newPassword();
         ObjectNode stored = records.update(
@@ -90,7 +106,7 @@ final class NodeRevoker {
         return stored;
     }
 
-    private boolean isServer(String node) throws IOException {
+    boolean isServer(String node) throws IOException {
         return membership.hasServer(node) || passwords.isServer(node);
     }
 
@@ -110,13 +126,22 @@ final class NodeRevoker {
         String joinToken = passwords.joinToken(node).orElse("");
         SortedMap<String, String> secrets = readableSecrets.apply(node);
         ObjectNode stored = records.update(node, document -> {
-            ArrayNode uids = document.putArray(RevocationStore.POD_UIDS);
-            pods.forEach(pod -> uids.add(pod.path("uid").asString("")));
+            addPods(document, pods);
             if (!joinToken.isEmpty()) {
                 document.put(RevocationStore.JOIN_TOKEN, joinToken);
             }
             addSecrets(document, secrets);
         });
+        deleteObjects(node, pods);
+        return stored;
+    }
+
+    private static void addPods(ObjectNode document, List<JsonNode> pods) {
+        ArrayNode uids = document.putArray(RevocationStore.POD_UIDS);
+        pods.forEach(pod -> uids.add(pod.path("uid").asString("")));
+    }
+
+    private void deleteObjects(String node, List<JsonNode> pods) throws IOException {
         ObjectNode withoutFinalizers = JsonMapper.shared().createObjectNode();
         withoutFinalizers.putObject("metadata").putNull("finalizers");
         cluster.delete(NODES + node);
@@ -127,7 +152,6 @@ final class NodeRevoker {
                     .formatted(
                             pod.path("namespace").asString(""), pod.path("name").asString("")));
         }
-        return stored;
     }
 
     private static void addSecrets(ObjectNode document, SortedMap<String, String> secrets) {
@@ -145,7 +169,7 @@ final class NodeRevoker {
         return metadata("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node);
     }
 
-    private List<JsonNode> metadata(String collection) throws IOException {
+    List<JsonNode> metadata(String collection) throws IOException {
         return cluster.find(collection).stream()
                 .flatMap(list -> list.path("items").valueStream())
                 .map(item -> item.path("metadata"))

@@ -14,6 +14,7 @@ import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.Trust;
 import io.kvorum.pki.revocation.NodeBinding;
 import io.kvorum.supervisor.ExpiredCertificate;
+import io.kvorum.supervisor.NodeIdentities;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -173,11 +174,12 @@ public final class NodeBootstrap {
      * Returns the serving certificate. A stored one lacks an address if the address has changed, or if the API servers use it too. The
      * node then requests another certificate once, but does not wait for a server.
      */
-    private Identity servingIdentity(ServerClient client, X509Certificate authority, KeyManager kubelet)
+    private Identity servingIdentity(ServerClient client, X509Certificate authority, ReloadableKeyManager kubelet)
             throws InterruptedException {
         Leaf leaf = serving();
         var files = new NodeCertificateFiles(node.directory(), leaf.file());
-        Optional<Identity> stored = files.present(authority, leaf.commonName(), List.of(), clock.instant());
+        Optional<Identity> stored = files.present(authority, leaf.commonName(), List.of(), clock.instant())
+                .filter(each -> isOfGeneration(each, kubelet));
         if (stored.isEmpty()) {
             return identity(client, leaf, authority, kubelet);
         }
@@ -198,10 +200,12 @@ public final class NodeBootstrap {
     }
 
     /** @param kubelet the node's existing client certificate; null if it has none */
-    private Identity identity(ServerClient client, Leaf leaf, X509Certificate authority, @Nullable KeyManager kubelet)
+    private Identity identity(
+            ServerClient client, Leaf leaf, X509Certificate authority, @Nullable ReloadableKeyManager kubelet)
             throws InterruptedException {
         var files = new NodeCertificateFiles(node.directory(), leaf.file());
-        Optional<Identity> present = files.present(authority, leaf.commonName(), leaf.names(), clock.instant());
+        Optional<Identity> present = files.present(authority, leaf.commonName(), leaf.names(), clock.instant())
+                .filter(each -> kubelet == null || isOfGeneration(each, kubelet));
         if (present.isPresent()) {
             return present.get();
         }
@@ -215,19 +219,20 @@ public final class NodeBootstrap {
         return fresh;
     }
 
-    /**
-     * Requests a missing certificate with the token, or with the kubelet's client certificate if the token is rejected. A node whose
-     * address changed needs a certificate long after it joined, when its token may have expired or been rotated.
-     */
+    /** The name gets a new generation if the host has lost its password and its kubelet's certificate, but not the others. */
+    private static boolean isOfGeneration(Identity identity, ReloadableKeyManager kubelet) {
+        return generation(identity).equals(generation(kubelet.identity()));
+    }
+
+    private static String generation(Identity identity) {
+        return NodeBinding.of(identity.certificate())
+                .map(NodeBinding::generation)
+                .orElse("");
+    }
+
+    /** A node whose address changed needs a certificate long after it joined, when its token may have expired or been rotated. */
     private Identity missing(ServerClient client, Leaf leaf, @Nullable KeyManager kubelet) throws IOException {
-        try {
-            return signed(withToken(client), leaf);
-        } catch (ServerRequestFailed rejection) {
-            if (kubelet == null || !isOfCaller(rejection)) {
-                throw rejection;
-            }
-            return signed(client(kubelet), leaf);
-        }
+        return kubelet == null ? signed(withToken(client), leaf) : renewed(client(kubelet), leaf);
     }
 
     /** Returns true if other credentials may succeed. */
@@ -257,7 +262,7 @@ public final class NodeBootstrap {
                         path, "application/octet-stream", Bytes.wrap(CertificateRequest.of(keys, leaf.commonName())))
                 .header("k3s-Node-Name", node.name())
                 .header(NodeBinding.HEADER, "true")
-                .header("k3s-Node-Password", NodePassword.ensure(node.passwordFile()))
+                .header(NodeIdentities.PASSWORD_HEADER, NodePassword.ensure(node.passwordFile()))
                 .header("k3s-Node-IP", String.join(",", node.addresses()));
     }
 
@@ -357,6 +362,19 @@ public final class NodeBootstrap {
             throw failure;
         }
         return renewed;
+    }
+
+    /** Stores the node password again if the Node was deleted, so that no other host can take the name while this one runs. */
+    void keepPassword(NodeCredentials credentials) throws IOException {
+        try {
+            var _ = client(credentials.kubelet())
+                    .send(ServerRequest.post(NodeIdentities.PASSWORD_PATH)
+                            .header(NodeIdentities.PASSWORD_HEADER, NodePassword.ensure(node.passwordFile())));
+        } catch (ServerRequestFailed failure) {
+            if (!failure.isPermanent()) { // A server of an earlier release lacks the route.
+                throw failure;
+            }
+        }
     }
 
     boolean hasExpired(NodeCredentials credentials) {

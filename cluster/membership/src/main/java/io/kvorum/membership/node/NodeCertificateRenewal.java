@@ -15,8 +15,10 @@ public final class NodeCertificateRenewal implements AutoCloseable {
 
     private final BackgroundTask task;
 
-    /** Used only by the task. */
+    /** Used only by the task, like the next field. */
     private long dueNanos = System.nanoTime();
+
+    private boolean isPasswordKept;
 
     public NodeCertificateRenewal(NodeBootstrap enrolment, NodeCredentials credentials) {
         this.task = BackgroundTask.named("node-certificate-renewal")
@@ -29,6 +31,11 @@ public final class NodeCertificateRenewal implements AutoCloseable {
                         dueNanos = System.nanoTime();
                         enrolment.renew(credentials);
                         dueNanos += CHECK_INTERVAL.toNanos();
+                    }
+                    // Only once, so that an administrator can release the name of a running host.
+                    if (!isPasswordKept) {
+                        enrolment.keepPassword(credentials);
+                        isPasswordKept = true;
                     }
                 });
     }

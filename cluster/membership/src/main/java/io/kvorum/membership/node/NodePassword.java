@@ -12,7 +12,7 @@ public final class NodePassword {
     private NodePassword() {}
 
     /** @param hasJoined false if the node has no certificate either, so that a missing password was deleted to get a new identity */
-    static void repair(Path file, boolean hasJoined) {
+    public static void repair(Path file, boolean hasJoined) {
         BackedUpFile stored = backedUp(file);
         (hasJoined ? stored : stored.acceptDeletion()).repair();
     }

@@ -1,0 +1,56 @@
+package io.kvorum.server.store;
+
+import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.membership.TrustedCluster;
+import io.kvorum.model.OperatorError;
+import io.kvorum.model.UrlHost;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+
+/** Keeps a reinstalled first server from creating a second cluster beside its site. Stateless. */
+public final class LiveSiteCheck {
+    /** Each first start with a virtual IP waits this long. The holder is on the same network segment. */
+    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
+
+    private LiveSiteCheck() {}
+
+    /**
+     * Call it before any file of a new cluster is written.
+     *
+     * @throws OperatorError if a server responds at one of the addresses
+     */
+    public static void rejectSecondCluster(List<String> virtualAddresses, int port) {
+        for (String address : virtualAddresses) {
+            URI server = URI.create("https://" + UrlHost.of(address) + ":" + port);
+            if (acceptsConnections(new InetSocketAddress(address, port)) && isServer(server)) {
+                throw new OperatorError(
+                        ("a cluster already serves the virtual IP %s, so this server does not create another one. To join that cluster,"
+                                        + " replace --cluster-init with: --server %s --token TOKEN, where TOKEN is in server/token on a"
+                                        + " running server. For a separate cluster, choose another --virtual-ip")
+                                .formatted(address, server));
+            }
+        }
+    }
+
+    private static boolean acceptsConnections(InetSocketAddress address) {
+        try (var socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(address, (int) CONNECT_LIMIT.toMillis());
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private static boolean isServer(URI server) {
+        try {
+            return TrustedCluster.unverifiedCa(server).contains("BEGIN CERTIFICATE");
+        } catch (ServerRequestFailed _) {
+            return false; // The conflict with another kind of host is reported once the server runs.
+        }
+    }
+}
