@@ -591,6 +591,10 @@ start_service() {
   else
     as_root rc-service "$service" restart
   fi
+  # The service manager does not wait for an agent.
+  if [ "$command" = agent ] && echo "$report" | grep -q '^error '; then
+    fatal "$service cannot run with this configuration; correct the errors above, then run this again"
+  fi
   tell_what_to_type
 }
 

@@ -149,7 +149,7 @@ public final class Agent implements RunningNode {
                 ? begun
                 : parts.started("container runtime with the cluster's pod network", begun.restartedIn(network));
         AgentKubeconfigs.write(config.agentDirectory(), servers);
-        logProgress("joined the cluster");
+        logProgress("loaded the node's certificates and the cluster's settings");
 
         Runnable onTimeout = balancer == null ? () -> {} : balancer::closeSilentConnections;
         var clients = new KubeletStartup.Clients(

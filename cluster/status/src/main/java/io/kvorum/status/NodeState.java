@@ -23,9 +23,18 @@ public record NodeState(
         String version,
         @Nullable String dnsFailure,
         List<String> unsupportedSettings,
-        List<NodeProblem> problems) {
+        List<NodeProblem> problems,
+        Host host) {
     private static final String ROLE = "node-role.kubernetes.io/";
     private static final String DNS_UNAVAILABLE = "ClusterDNSUnavailable";
+
+    /** What shows that two Nodes are the same host. The times are in RFC 3339 format, and so sort as text. */
+    public record Host(String machine, String created, String lastHeartbeat) {
+        /** Hosts from one disk image may share the machine ID, but then run at the same time. */
+        boolean succeeds(Host earlier) {
+            return !machine.isEmpty() && machine.equals(earlier.machine) && created.compareTo(earlier.lastHeartbeat) > 0;
+        }
+    }
 
     public NodeState {
         roles = List.copyOf(roles);
@@ -52,7 +61,11 @@ public record NodeState(
                         .path("annotations")
                         .path(UnsupportedSettings.ANNOTATION)
                         .asString("")),
-                NodeProblemJson.ofNode(node));
+                NodeProblemJson.ofNode(node),
+                new Host(
+                        status.at("/nodeInfo/machineID").asString(""),
+                        node.at("/metadata/creationTimestamp").asString(""),
+                        field(status.path("conditions"), "Ready", "lastHeartbeatTime")));
     }
 
     private static String field(JsonNode list, String type, String field) {

@@ -122,7 +122,7 @@ final class StatusCollectorTest extends ThreeServerFixture {
 
     @Test
     void dnsFailuresOfAgentsAndServersAreProblems() {
-        nodes.add(new NodeState("till", "10.0.0.9", true, "", List.of(), "v1", "port in use", List.of(), List.of()));
+        nodes.add(new NodeState("till", "10.0.0.9", true, "", List.of(), "v1", "port in use", List.of(), List.of(), new NodeState.Host("", "", "")));
         var task = new ClusterStatus.Task("dns-start", "retrying", "port in use");
         self = new ServerReport(
                 "a",
@@ -217,7 +217,7 @@ final class StatusCollectorTest extends ThreeServerFixture {
 
     @Test
     void nodeThatIsNotReadyIsAProblem() {
-        nodes.add(new NodeState("till", "10.0.0.9", false, "", List.of(), "v1", null, List.of(), List.of()));
+        nodes.add(new NodeState("till", "10.0.0.9", false, "", List.of(), "v1", null, List.of(), List.of(), new NodeState.Host("", "", "")));
 
         assertThat(collect().problems()).containsExactly("Node till is not ready.");
     }
@@ -234,13 +234,27 @@ final class StatusCollectorTest extends ThreeServerFixture {
                     "v1",
                     null,
                     List.of(),
-                    List.of()));
+                    List.of(), new NodeState.Host("", "", "")));
         }
 
         assertThat(collect().problems())
                 .hasSize(6)
-                .startsWith("Node n0 is not ready: its host is off or disconnected, or its service is stopped.")
+                .startsWith("Node n0 is not ready: its host is off or disconnected, its service is stopped, or it reaches no server.")
                 .endsWith("In total, 7 nodes are not ready.");
+    }
+
+    @Test
+    void renamedHostIsToldHowToGetItsVolumesBack() {
+        var before = new NodeState.Host("m", "2027-01-01T00:00:00Z", "2027-03-01T08:00:00Z");
+        var after = new NodeState.Host("m", "2027-03-01T08:02:00Z", "2027-03-01T08:03:00Z");
+        String silent = "Kubelet stopped posting node status.";
+        nodes.add(new NodeState("till", "", false, silent, List.of(), "v1", null, List.of(), List.of(), before));
+        nodes.add(new NodeState("clone", "", true, "", List.of(), "v1", null, List.of(), List.of(), before));
+        assertThat(collect().problems()).singleElement().asString().contains("its host is off");
+
+        nodes.add(new NodeState("shop", "", true, "", List.of(), "v1", null, List.of(), List.of(), after));
+
+        assertThat(collect().problems()).singleElement().asString().contains("runs as node shop", "--node-name till");
     }
 
     @Test

@@ -42,7 +42,7 @@ abstract class ThreeServerFixture {
             new Member("b", "10.0.0.2", false, false, false),
             new Member("c", "10.0.0.3", false, false, false)));
     final List<NodeState> nodes = new ArrayList<>(List.of(
-            new NodeState("b", "10.0.0.2", true, "", List.of("control-plane"), "v0", null, List.of(), List.of())));
+            new NodeState("b", "10.0.0.2", true, "", List.of("control-plane"), "v0", null, List.of(), List.of(), new NodeState.Host("", "", ""))));
     ServerReport self = new ServerReport(
             "a",
             "v1",

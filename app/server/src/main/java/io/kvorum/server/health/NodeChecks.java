@@ -84,7 +84,7 @@ public final class NodeChecks {
                 ? List.of()
                 : List.of(new NodeProblem(
                         ProblemKind.RESTART_PENDING,
-                        "the host was renamed to %s, so the next start registers another Node, unless --node-name is %s"
+                        "the host was renamed to %s, so the next start registers another Node, without the local volumes, unless --node-name is %s"
                                 .formatted(present, nodeName)));
     }
 }

@@ -300,7 +300,7 @@ public enum ProblemKind {
             CRITICAL,
             REPORTED,
             "service",
-            "Check that host's cable and the DHCP server. If the host has a new address, correct or remove --node-ip.",
+            "Check that host's cable and the DHCP server. If the node has --node-ip and the host has another address, correct or remove the flag.",
             "ip address"),
     RUNTIME_OUTDATED(
             "RuntimeOutdated",
@@ -335,7 +335,7 @@ public enum ProblemKind {
             ADVICE,
             REPORTED,
             "settings",
-            "Correct what `k3s check-config` reports on that node, then restart its service; pods keep running.",
+            "First correct what this problem or `k3s check-config` names on that node, then restart its service; pods keep running.",
             "k3s check-config"),
     NOTIFICATIONS_UNDELIVERED(
             "NotificationsUndelivered",

@@ -175,7 +175,7 @@ public final class NodeOverlay implements AutoCloseable {
             links = current;
             damage.ifPresent(part -> LOG.atWarn()
                     .addKeyValue("subject", part)
-                    .log("restored a part of the pod network that was removed"));
+                    .log("restored a part of the pod network that was removed or changed"));
             damage = Optional.empty();
         } finally {
             // Last, because it needs a quorum and the routes do not.

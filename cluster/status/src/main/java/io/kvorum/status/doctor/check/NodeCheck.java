@@ -31,6 +31,9 @@ record NodeCheck(Facts facts) {
     private Finding finding(Peer peer) {
         List<String> sentences =
                 new ArrayList<>(List.of("The host is off or disconnected; check its power and network."));
+        if (facts.local().server() == null && peer.isServer()) {
+            sentences.add("If it has another address now, run the install script on this agent with that address in --server.");
+        }
         JsonNode quorum =
                 facts.status().known().orElse(MissingNode.getInstance()).path("quorum");
         boolean hasQuorum = quorum.path("present").asBoolean(true);
