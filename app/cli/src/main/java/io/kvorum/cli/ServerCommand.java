@@ -61,9 +61,8 @@ final class ServerCommand implements Callable<Integer> {
         } else {
             new NodeProcess(settings, ServerCommand.class).run(true, host -> {
                 ServerConfig config = ServerConfigReader.read(settings, host);
-                return (tasks, stopRequest, awaitAddress) ->
-                        new ServerProcess(config, tasks, awaitAddress, stopRequest::countDown);
-            });
+                return (tasks, _, watch) -> new ServerProcess(config, tasks, watch);
+});
         }
         return 0;
     }

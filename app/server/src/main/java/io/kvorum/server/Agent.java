@@ -123,7 +123,7 @@ public final class Agent implements RunningNode {
         parts.started(
                 "copy check",
                 CopyCheck.ofAgent(config.dataDir(), node, KubeletStartup.KUBELET_PORT)
-                        .start(asked::countDown));
+                        .start(_ -> asked.countDown()));
         RuntimeNetwork lastNetwork = last.map(RuntimeStartup::network).orElse(RuntimeNetwork.DEFAULT);
         NodeRuntime begun = parts.started(
                 "container runtime", KubeletStartup.startRuntime(config.dataDir(), config.node(), lastNetwork));

@@ -120,14 +120,14 @@ final class Server implements AutoCloseable {
     /**
      * Locks and checks the data directory, and selects the datastore. If it throws, nothing is left open.
      *
-     * @param restart makes the process read the host again and create another server; must not block
+     * @param restart makes the process create another server, for the given reason; must not block
      * @param portHolder a listener that holds the API port during a restart, and that this server stops; null for none
      */
     Server(
             ServerConfig config,
             TaskRegistry taskRegistry,
             StartAttempt attempt,
-            Runnable restart,
+            Consumer<String> restart,
             @Nullable HttpsServer portHolder) {
         this.config = config;
         this.taskRegistry = taskRegistry;

@@ -1,5 +1,6 @@
 package io.kvorum.server;
 
+import io.kvorum.server.host.HostWatch;
 import io.kvorum.http.BindFailed;
 import io.kvorum.http.HttpsServer;
 import io.kvorum.model.OperatorError;
@@ -26,23 +27,19 @@ public final class ServerProcess implements RunningNode {
 
     private final ServerConfig config;
     private final TaskRegistry tasks;
-    private final Runnable awaitAddress;
-    private final Runnable restart;
+    private final HostWatch host;
     /** The running server. Empty during a restart, so that the previous server's memory can be collected. */
     private final Queue<Server> running = new ArrayDeque<>(1);
 
     /**
      * Starts the server, and returns when the node is ready to run pods. An interrupt cancels the start.
      *
-     * @param awaitAddress returns when the host has the node's address
-     * @param restart makes the process create another instance; must not block
-     * @throws OperatorError if startup fails; nothing is left running
+          * @throws OperatorError if startup fails; nothing is left running
      */
-    public ServerProcess(ServerConfig config, TaskRegistry tasks, Runnable awaitAddress, Runnable restart) {
+    public ServerProcess(ServerConfig config, TaskRegistry tasks, HostWatch host) {
         this.config = config;
         this.tasks = tasks;
-        this.awaitAddress = awaitAddress;
-        this.restart = restart;
+        this.host = host;
         running.add(start(new StartAttempt(null, () -> {}), null));
     }
 
@@ -94,7 +91,7 @@ public final class ServerProcess implements RunningNode {
 
     /** Starts a server, and a second one if the etcd member turns out to be damaged, to replace it or report the remedy. */
     private Server start(StartAttempt attempt, @Nullable HttpsServer portHolder) {
-        var next = new Server(config, tasks, attempt, restart, portHolder);
+        var next = new Server(config, tasks, attempt, host::restart, portHolder);
         try {
             startComponents(next);
             return next;
@@ -110,7 +107,7 @@ public final class ServerProcess implements RunningNode {
 
     private void startComponents(Server server) {
         try {
-            server.start(awaitAddress);
+            server.start(host::awaitAddress);
         } catch (BindFailed e) {
             throw new OperatorError(String.valueOf(e.getMessage()), e);
         } catch (InterruptedException e) {

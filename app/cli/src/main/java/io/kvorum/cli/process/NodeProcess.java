@@ -23,8 +23,8 @@ public final class NodeProcess {
 
     /** Starts a node whose configuration is valid. It must leave nothing running if it fails. */
     public interface Start {
-        /** @param awaitAddress returns when the host has the node's address */
-        RunningNode run(TaskRegistry tasks, CountDownLatch stopRequest, Runnable awaitAddress);
+        
+        RunningNode run(TaskRegistry tasks, CountDownLatch stopRequest, HostWatch host);
     }
 
     /** @param command names the logger of the configuration's warnings */
@@ -46,7 +46,7 @@ public final class NodeProcess {
             do {
                 Optional<RunningNode> started =
                         signal.start(() -> prepare(configure.apply(watch.prepareStart(startsEarly)))
-                                .run(tasks, signal.asked(), watch::awaitAddress));
+                                .run(tasks, signal.asked(), watch));
                 if (started.isPresent()) {
                     try (RunningNode node = started.get()) {
                         watch.nodeHasStarted();

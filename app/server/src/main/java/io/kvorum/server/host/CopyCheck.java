@@ -1,5 +1,6 @@
 package io.kvorum.server.host;
 
+import java.util.function.Consumer;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
@@ -93,10 +94,10 @@ public final class CopyCheck implements AutoCloseable {
     /**
      * Looks for the original now, and for some minutes in the background.
      *
-     * @param restart makes the node start again, which then fails; must not block
+     * @param restart makes the node start again for the given reason, which then fails; must not block
      * @throws OperatorError if the node is a copy
      */
-    public CopyCheck start(Runnable restart) {
+    public CopyCheck start(Consumer<String> restart) {
         if (own.size() < 2) {
             AtomicFile.delete(marker);
             return this;
@@ -119,9 +120,10 @@ public final class CopyCheck implements AutoCloseable {
         return this;
     }
 
-    private void watch(long endNanos, Runnable restart) {
+    private void watch(long endNanos, Consumer<String> restart) {
         if (findOriginal()) {
-            restart.run();
+            close();
+restart.accept("another host runs with the same identity");
         } else if (System.nanoTime() - endNanos > 0) {
             close();
         }

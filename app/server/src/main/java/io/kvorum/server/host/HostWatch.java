@@ -137,7 +137,8 @@ public final class HostWatch implements AutoCloseable {
                 .ifPresent(this::restart);
     }
 
-    private void restart(String reason) {
+    /** Requests a restart, which also interrupts a start. Does not block, and any thread may call it. */
+    public void restart(String reason) {
         LOG.atWarn().addKeyValue("reason", reason).log("restarting the node; containers keep running");
         restart.run();
     }
