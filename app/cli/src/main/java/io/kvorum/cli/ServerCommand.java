@@ -62,7 +62,7 @@ final class ServerCommand implements Callable<Integer> {
             new NodeProcess(settings, ServerCommand.class).run(true, host -> {
                 ServerConfig config = ServerConfigReader.read(settings, host);
                 return (tasks, _, watch) -> new ServerProcess(config, tasks, watch);
-});
+            });
         }
         return 0;
     }

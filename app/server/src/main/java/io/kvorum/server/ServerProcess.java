@@ -1,12 +1,12 @@
 package io.kvorum.server;
 
-import io.kvorum.server.host.HostWatch;
 import io.kvorum.http.BindFailed;
 import io.kvorum.http.HttpsServer;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.raft.MemberDamaged;
 import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.host.HostWatch;
 import io.kvorum.server.store.ServerStore;
 import io.kvorum.server.store.StartAttempt;
 import io.kvorum.store.StoreException;
@@ -34,7 +34,7 @@ public final class ServerProcess implements RunningNode {
     /**
      * Starts the server, and returns when the node is ready to run pods. An interrupt cancels the start.
      *
-          * @throws OperatorError if startup fails; nothing is left running
+     * @throws OperatorError if startup fails; nothing is left running
      */
     public ServerProcess(ServerConfig config, TaskRegistry tasks, HostWatch host) {
         this.config = config;

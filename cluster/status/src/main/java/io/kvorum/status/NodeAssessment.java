@@ -57,9 +57,7 @@ final class NodeAssessment {
                         node.name(),
                         sentence(
                                 "Node %s is not ready".formatted(node.name()),
-                                node.readyMessage().equals(SILENT_KUBELET)
-                                        ? silenceOf(node)
-                                        : node.readyMessage())))
+                                node.readyMessage().equals(SILENT_KUBELET) ? silenceOf(node) : node.readyMessage())))
                 .toList();
         return limited(problems, MAX_NODES, total -> kind.of("", "In total, %d nodes are not ready.".formatted(total)));
     }
@@ -68,9 +66,10 @@ final class NodeAssessment {
         return nodes.stream()
                 .filter(node -> node.isReady() && node.host().succeeds(silent.host()))
                 .findFirst()
-                .map(node -> ("its host has probably been renamed, and runs as node %s. To use the volumes of %2$s again, start it with"
-                                + " --node-name %2$s and delete the Node %1$s; otherwise delete the Node %2$s")
-                        .formatted(node.name(), silent.name()))
+                .map(node ->
+                        ("its host has probably been renamed, and runs as node %s. To use the volumes of %2$s again, start it with"
+                                        + " --node-name %2$s and delete the Node %1$s; otherwise delete the Node %2$s")
+                                .formatted(node.name(), silent.name()))
                 .orElse("its host is off or disconnected, its service is stopped, or it reaches no server");
     }
 

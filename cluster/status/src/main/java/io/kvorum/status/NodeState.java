@@ -32,7 +32,9 @@ public record NodeState(
     public record Host(String machine, String created, String lastHeartbeat) {
         /** Hosts from one disk image may share the machine ID, but then run at the same time. */
         boolean succeeds(Host earlier) {
-            return !machine.isEmpty() && machine.equals(earlier.machine) && created.compareTo(earlier.lastHeartbeat) > 0;
+            return !machine.isEmpty()
+                    && machine.equals(earlier.machine)
+                    && created.compareTo(earlier.lastHeartbeat) > 0;
         }
     }
 

@@ -122,7 +122,17 @@ final class StatusCollectorTest extends ThreeServerFixture {
 
     @Test
     void dnsFailuresOfAgentsAndServersAreProblems() {
-        nodes.add(new NodeState("till", "10.0.0.9", true, "", List.of(), "v1", "port in use", List.of(), List.of(), new NodeState.Host("", "", "")));
+        nodes.add(new NodeState(
+                "till",
+                "10.0.0.9",
+                true,
+                "",
+                List.of(),
+                "v1",
+                "port in use",
+                List.of(),
+                List.of(),
+                new NodeState.Host("", "", "")));
         var task = new ClusterStatus.Task("dns-start", "retrying", "port in use");
         self = new ServerReport(
                 "a",
@@ -217,7 +227,17 @@ final class StatusCollectorTest extends ThreeServerFixture {
 
     @Test
     void nodeThatIsNotReadyIsAProblem() {
-        nodes.add(new NodeState("till", "10.0.0.9", false, "", List.of(), "v1", null, List.of(), List.of(), new NodeState.Host("", "", "")));
+        nodes.add(new NodeState(
+                "till",
+                "10.0.0.9",
+                false,
+                "",
+                List.of(),
+                "v1",
+                null,
+                List.of(),
+                List.of(),
+                new NodeState.Host("", "", "")));
 
         assertThat(collect().problems()).containsExactly("Node till is not ready.");
     }
@@ -234,12 +254,14 @@ final class StatusCollectorTest extends ThreeServerFixture {
                     "v1",
                     null,
                     List.of(),
-                    List.of(), new NodeState.Host("", "", "")));
+                    List.of(),
+                    new NodeState.Host("", "", "")));
         }
 
         assertThat(collect().problems())
                 .hasSize(6)
-                .startsWith("Node n0 is not ready: its host is off or disconnected, its service is stopped, or it reaches no server.")
+                .startsWith(
+                        "Node n0 is not ready: its host is off or disconnected, its service is stopped, or it reaches no server.")
                 .endsWith("In total, 7 nodes are not ready.");
     }
 

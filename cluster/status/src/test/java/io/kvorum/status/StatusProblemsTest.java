@@ -18,7 +18,17 @@ final class StatusProblemsTest extends ThreeServerFixture {
     @Test
     void deadServerIsOneProblemWithItsConsequences() {
         peers.remove("10.0.0.3");
-        nodes.add(new NodeState("c", "10.0.0.3", false, "", List.of(), "v1", null, List.of(), List.of(), new NodeState.Host("", "", "")));
+        nodes.add(new NodeState(
+                "c",
+                "10.0.0.3",
+                false,
+                "",
+                List.of(),
+                "v1",
+                null,
+                List.of(),
+                List.of(),
+                new NodeState.Host("", "", "")));
         self = withHost(
                 self,
                 List.of(new NodeProblem(ProblemKind.POD_NODES_UNREACHABLE, Severity.CRITICAL, "", List.of("c"))),

@@ -41,8 +41,17 @@ abstract class ThreeServerFixture {
             new Member("a", "10.0.0.1", true, false, true),
             new Member("b", "10.0.0.2", false, false, false),
             new Member("c", "10.0.0.3", false, false, false)));
-    final List<NodeState> nodes = new ArrayList<>(List.of(
-            new NodeState("b", "10.0.0.2", true, "", List.of("control-plane"), "v0", null, List.of(), List.of(), new NodeState.Host("", "", ""))));
+    final List<NodeState> nodes = new ArrayList<>(List.of(new NodeState(
+            "b",
+            "10.0.0.2",
+            true,
+            "",
+            List.of("control-plane"),
+            "v0",
+            null,
+            List.of(),
+            List.of(),
+            new NodeState.Host("", "", ""))));
     ServerReport self = new ServerReport(
             "a",
             "v1",

@@ -23,7 +23,7 @@ public final class NodeProcess {
 
     /** Starts a node whose configuration is valid. It must leave nothing running if it fails. */
     public interface Start {
-        
+
         RunningNode run(TaskRegistry tasks, CountDownLatch stopRequest, HostWatch host);
     }
 

@@ -1,6 +1,5 @@
 package io.kvorum.server.host;
 
-import java.util.function.Consumer;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
@@ -26,6 +25,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -123,7 +123,7 @@ public final class CopyCheck implements AutoCloseable {
     private void watch(long endNanos, Consumer<String> restart) {
         if (findOriginal()) {
             close();
-restart.accept("another host runs with the same identity");
+            restart.accept("another host runs with the same identity");
         } else if (System.nanoTime() - endNanos > 0) {
             close();
         }

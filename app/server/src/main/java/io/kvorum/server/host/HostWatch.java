@@ -105,7 +105,8 @@ public final class HostWatch implements AutoCloseable {
                 LOG.atWarn()
                         .addKeyValue("subject", awaited.get())
                         .addKeyValue(
-                                "remedy", "check the cable and the DHCP server; if `ip address` shows another address, set or correct --flannel-iface or --node-ip")
+                                "remedy",
+                                "check the cable and the DHCP server; if `ip address` shows another address, set or correct --flannel-iface or --node-ip")
                         .log("waiting for the node's address");
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());

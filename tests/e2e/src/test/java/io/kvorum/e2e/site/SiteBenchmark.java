@@ -55,7 +55,9 @@ class SiteBenchmark {
     @RegisterExtension
     private final Lab lab = new Lab("drill", "10.181.0", 4).withNetwork(NetworkShape.selected());
 
-    private final ResultTable table = new ResultTable("Application availability", InstantSource.system());
+    /** The table of the running drills. */
+    private ResultTable table = new ResultTable("Application availability", InstantSource.system());
+
     private final List<String> failures = new ArrayList<>();
 
     @Test
@@ -77,8 +79,7 @@ class SiteBenchmark {
         table.remark("See the [method](../README.md#application-availability).");
         table.remark(
                 "The restart rows omit the DNS target: the lookups of a node's pods fail for as long as Kvorum restarts there.");
-        Path results = Lab.repository()
-                .resolve(ONLY.pattern().isEmpty() && RUNS >= 3 ? "tests/bench/results" : "target/results");
+        Path results = results(selected.equals(DRILLS));
         String name = lab.network() == NetworkShape.IPV4
                 ? "site"
                 : "site-" + lab.network().name().toLowerCase(Locale.ROOT);
@@ -91,14 +92,31 @@ class SiteBenchmark {
                 lab.recreate();
             }
         }
-        for (int run = 1; run <= RUNS && !withDhcp.isEmpty(); run++) {
+        if (!selected.isEmpty()) {
+            System.out.println(Files.readString(results.resolve(name + ".md")));
+        }
+        if (!withDhcp.isEmpty()) {
+            measureWithDhcp(withDhcp);
+        }
+        assertThat(failures).isEmpty();
+    }
+
+    private static Path results(boolean hasAllDrills) {
+        return Lab.repository().resolve(hasAllDrills && RUNS >= 3 ? "tests/bench/results" : "target/results");
+    }
+
+    private void measureWithDhcp(List<NetworkDrill> drills) throws IOException {
+        table = new ResultTable("Application availability with DHCP", InstantSource.system());
+        table.remark("`./dev bench site --only dhcp` measures when a client of three servers is served again.");
+        table.remark("See the [method](../README.md#application-availability).");
+        Path results = results(drills.equals(NETWORK_DRILLS));
+        for (int run = 1; run <= RUNS; run++) {
             lab.withDhcp(SiteNetwork.CLIENTS).recreate();
-            runWithDhcp(run, withDhcp);
-            table.write(results, name);
+            runWithDhcp(run, drills);
+            table.write(results, "site-dhcp");
             lab.keepLogs("site-dhcp-" + run);
         }
-        System.out.println(Files.readString(results.resolve(name + ".md")));
-        assertThat(failures).isEmpty();
+        System.out.println(Files.readString(results.resolve("site-dhcp.md")));
     }
 
     /** Takes drills from the queue until it is empty or a drill leaves the site in an unknown state. */

@@ -32,7 +32,8 @@ record NodeCheck(Facts facts) {
         List<String> sentences =
                 new ArrayList<>(List.of("The host is off or disconnected; check its power and network."));
         if (facts.local().server() == null && peer.isServer()) {
-            sentences.add("If it has another address now, run the install script on this agent with that address in --server.");
+            sentences.add(
+                    "If it has another address now, run the install script on this agent with that address in --server.");
         }
         JsonNode quorum =
                 facts.status().known().orElse(MissingNode.getInstance()).path("quorum");
