@@ -364,16 +364,19 @@ public final class NodeBootstrap {
         return renewed;
     }
 
-    /** Stores the node password again if the Node was deleted, so that no other host can take the name while this one runs. */
-    void keepPassword(NodeCredentials credentials) throws IOException {
+    /**
+     * Stores the node password again if the Node was deleted, so that no other host can take the name while this one runs.
+     *
+     * @return false if it must be repeated
+     */
+    boolean keepPassword(NodeCredentials credentials) {
         try {
             var _ = client(credentials.kubelet())
                     .send(ServerRequest.post(NodeIdentities.PASSWORD_PATH)
                             .header(NodeIdentities.PASSWORD_HEADER, NodePassword.ensure(node.passwordFile())));
+            return true;
         } catch (ServerRequestFailed failure) {
-            if (!failure.isPermanent()) { // A server of an earlier release lacks the route.
-                throw failure;
-            }
+            return failure.isPermanent(); // A server of an earlier release lacks the route.
         }
     }
 

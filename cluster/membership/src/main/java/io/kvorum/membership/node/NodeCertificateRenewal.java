@@ -34,8 +34,7 @@ public final class NodeCertificateRenewal implements AutoCloseable {
                     }
                     // Only once, so that an administrator can release the name of a running host.
                     if (!isPasswordKept) {
-                        enrolment.keepPassword(credentials);
-                        isPasswordKept = true;
+                        isPasswordKept = enrolment.keepPassword(credentials);
                     }
                 });
     }
