@@ -26,10 +26,16 @@ record FalseGreenRule(Fault fault, Instant repaired, List<HealthObserver.Sample>
                 .filter(sample -> sample.isHealthy() || (sample.end().isBefore(repaired) && !namesAHost(sample)))
                 .findFirst()
                 .map(sample -> "false green: the outage at %s has the status %s".formatted(outage, sample))
-                .or(() -> Optional.of(due.plus(LIMIT))
+                .or(() -> Optional.of(notificationDue(due))
                         .filter(time -> time.isBefore(outage.end()) && hasRunSince(outage.start(), judged))
                         .filter(time -> !receiver.hadProblemAt(time))
                         .map(time -> "false green: the outage at %s was not notified by %s".formatted(outage, time)));
+    }
+
+    /** Hosts without an address can send nothing, so both limits then start with the return of the DHCP server. */
+    private Instant notificationDue(Instant statusDue) {
+        boolean hasNoAddress = fault.kind() == Fault.Kind.LATE_DHCP || fault.kind() == Fault.Kind.NEW_LEASES;
+        return hasNoAddress ? repaired.plus(LIMIT.multipliedBy(2)) : statusDue.plus(LIMIT);
     }
 
     private boolean namesAHost(HealthObserver.Sample sample) {
