@@ -26,7 +26,9 @@ final class CommandsTestedElsewhere {
                 "./dev release --arch arm64",
                 "./dev release --sign ~/private.pem",
                 "./dev test -pl :mvcc",
-                "./dev vm")) {
+                "./dev vm",
+                "./dev vm --suite bullseye short",
+                "./dev vm selinux")) {
             reasons.put(command, suite);
         }
         reasons.put(
