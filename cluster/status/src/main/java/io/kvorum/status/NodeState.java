@@ -28,7 +28,7 @@ public record NodeState(
     private static final String ROLE = "node-role.kubernetes.io/";
     private static final String DNS_UNAVAILABLE = "ClusterDNSUnavailable";
 
-    /** What shows that two Nodes are the same host. The times are in RFC 3339 format, and so sort as text. */
+    /** Identifies the host of a Node. The timestamps have RFC 3339 format, so they can be compared as strings. */
     public record Host(String machine, String created, String lastHeartbeat) {
         /** Hosts from one disk image may share the machine ID, but then run at the same time. */
         boolean succeeds(Host earlier) {
