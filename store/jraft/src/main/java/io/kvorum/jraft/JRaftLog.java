@@ -3,9 +3,11 @@ package io.kvorum.jraft;
 import io.kvorum.jraft.storage.LogUnusable;
 import io.kvorum.jraft.storage.MemberFiles;
 import io.kvorum.jraft.time.Deadline;
+import io.kvorum.jraft.wire.MemberInstances;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.metrics.Histogram;
+import io.kvorum.raft.InstanceState;
 import io.kvorum.raft.Join;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogPosition;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,8 @@ public final class JRaftLog implements ReplicatedLog {
     private @Nullable MemberFiles verified;
     private InetSocketAddress addedAt;
     private boolean closed;
+    private boolean hasMoved;
+    private volatile @Nullable MemberInstances instances;
     private Leadership lastLeadership = new Leadership(0, null, false);
     private List<Member> lastMembers = List.of();
     private UnaryOperator<Bytes> answering = _ -> Bytes.EMPTY;
@@ -88,8 +93,13 @@ public final class JRaftLog implements ReplicatedLog {
         }
         MemberFiles files = verified == null ? verifiedFiles(machine.applied(), config.directory()) : verified;
         verified = null;
+        var recorded = new MemberInstances(config.directory().resolve("instances"), config.self());
+        if (hasMoved) {
+            recorded.requireConfirmation();
+        }
+        instances = recorded;
         RunningMember started =
-                RunningMember.start(config, files, machine, answering, PeerName.of(config.self(), addedAt));
+                RunningMember.start(config, files, machine, answering, PeerName.of(config.self(), addedAt), recorded);
         learntEarly.forEach(place -> started.learnAddress(place.id(), place.peerAddress()));
         running = started;
     }
@@ -100,6 +110,16 @@ public final class JRaftLog implements ReplicatedLog {
      */
     public synchronized void resumeJoin(InetSocketAddress addedAt) {
         this.addedAt = addedAt;
+    }
+
+    /** Declares that the files were last used on another host, which may still run with them. Must be called before {@link #start}. */
+    public synchronized void requireConfirmation() {
+        hasMoved = true;
+    }
+
+    /** Call it after {@link #start}. */
+    public InstanceState instanceState() {
+        return Objects.requireNonNull(instances).state();
     }
 
     /** Marks this member as joining until the result is closed. */

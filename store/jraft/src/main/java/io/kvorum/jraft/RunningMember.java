@@ -11,6 +11,7 @@ import io.kvorum.jraft.MemberState.Removed;
 import io.kvorum.jraft.MemberState.Running;
 import io.kvorum.jraft.MemberState.Starting;
 import io.kvorum.jraft.membership.AvailabilityLog;
+import io.kvorum.jraft.membership.InstanceConfirmation;
 import io.kvorum.jraft.membership.MemberChanges;
 import io.kvorum.jraft.membership.Membership;
 import io.kvorum.jraft.membership.PeerDiscovery;
@@ -31,6 +32,7 @@ import io.kvorum.jraft.transfer.IncomingState;
 import io.kvorum.jraft.transfer.OutgoingState;
 import io.kvorum.jraft.wire.AddressBook;
 import io.kvorum.jraft.wire.FollowerReport;
+import io.kvorum.jraft.wire.MemberInstances;
 import io.kvorum.jraft.wire.PeerClient;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.jraft.wire.PeerNetwork;
@@ -109,6 +111,7 @@ final class RunningMember implements StateMachineDriver.Listener {
     private final Membership membership;
     private final MemberChanges changes;
     private final AvailabilityLog availabilityLog;
+    private final InstanceConfirmation confirmation;
     private final AtomicReference<MemberState> state = new AtomicReference<>(new Starting());
     private final LeadershipTransfer leadershipTransfer;
     private final AtomicBoolean isTakingSnapshot = new AtomicBoolean();
@@ -121,7 +124,8 @@ final class RunningMember implements StateMachineDriver.Listener {
             MemberFiles stored,
             StateMachine machine,
             UnaryOperator<Bytes> answering,
-            PeerId addedAs)
+            PeerId addedAs,
+            MemberInstances instances)
             throws IOException {
         this.config = config;
         this.questions = new StateMachineQueries(answering);
@@ -137,7 +141,8 @@ final class RunningMember implements StateMachineDriver.Listener {
         this.addresses = new AddressBook(config.directory().resolve("addresses"), config.self(), config.advertised());
         this.cluster =
                 new StoredClusterId(config.directory().resolve("cluster"), config.clusterId(), config.initialMembers());
-        this.network = new PeerNetwork(config.self(), config.bind(), config.security(), timers, addresses, cluster);
+        this.network =
+                new PeerNetwork(config.self(), config.bind(), config.security(), timers, addresses, cluster, instances);
         this.server = new PeerServer(network);
         stored.snapshot().ifPresent(this::noteMembers);
         this.name = ownName(addedAs);
@@ -179,6 +184,8 @@ final class RunningMember implements StateMachineDriver.Listener {
         this.membership = new Membership(node, client, name.toString(), this::newestMembers);
         this.changes = new MemberChanges(node, name.toString(), membership, client, () -> leader, peerDiscovery::greet);
         this.availabilityLog = new AvailabilityLog(machine::nameOf, client::connectFailure, System::nanoTime);
+        this.confirmation = new InstanceConfirmation(
+                name, network, this::newestMembers, config.timings().election());
     }
 
     static RunningMember start(
@@ -186,9 +193,10 @@ final class RunningMember implements StateMachineDriver.Listener {
             MemberFiles stored,
             StateMachine machine,
             UnaryOperator<Bytes> answering,
-            PeerId addedAs) {
+            PeerId addedAs,
+            MemberInstances instances) {
         try {
-            var member = new RunningMember(config, stored, machine, answering, addedAs);
+            var member = new RunningMember(config, stored, machine, answering, addedAs, instances);
             member.run();
             stored.recordStart(member.clusterId());
             return member;
@@ -237,6 +245,7 @@ final class RunningMember implements StateMachineDriver.Listener {
         server.serve(
                 Greeting.class, network.workers(), (greeting, reply) -> reply.accept(peerDiscovery.answer(greeting)));
         server.whenAsked(commits::asked);
+        confirmation.watch(server, client);
         server.limitBacklog(() -> applier.applied().index());
         NodeManager.getInstance().addAddress(name.getEndpoint());
         // Starts the listener in parallel with the JRaft node, because both mostly load classes. Until the node runs,
@@ -251,6 +260,7 @@ final class RunningMember implements StateMachineDriver.Listener {
             become(new Running());
             peerDiscovery.startWith(client, this::afterProbe);
             listening.await();
+            confirmation.startIfNeeded();
         } catch (RuntimeException e) {
             become(new Closed());
             space.close();
@@ -565,6 +575,7 @@ final class RunningMember implements StateMachineDriver.Listener {
     }
 
     private void stopNode() {
+        confirmation.stop();
         server.shutdown();
         try {
             if (!node.stop(STOP_DEADLINE)) {

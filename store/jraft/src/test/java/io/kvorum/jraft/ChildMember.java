@@ -126,6 +126,7 @@ final class ChildMember {
                     member.leads() ? "yes" : "no, " + member.log.leadership().leader();
                 case "write" -> written(member, words[1]);
                 case "has" -> member.machine.contains(words[1]) ? "yes" : "no";
+                case "instance" -> member.log.instanceState().name();
                 case "count" -> "count " + member.machine.count();
                 case "hash" -> "hash " + member.machine.entries().hashCode();
                 case "read" -> "read " + member.log.readBarrier(Duration.ofSeconds(5));

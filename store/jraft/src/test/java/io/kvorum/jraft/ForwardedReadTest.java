@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.kvorum.jraft.wire.AddressBook;
+import io.kvorum.jraft.wire.MemberInstances;
 import io.kvorum.jraft.wire.PeerClient;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.jraft.wire.PeerNetwork;
@@ -45,7 +46,8 @@ class ForwardedReadTest {
                         plain,
                         timers,
                         addresses,
-                        new StoredClusterId(directory.resolve("cluster"), first.log.clusterId(), three))) {
+                        new StoredClusterId(directory.resolve("cluster"), first.log.clusterId(), three),
+                        new MemberInstances(directory.resolve("instances"), third.id()))) {
             first.write("one");
             second.awaitEntry("one");
             var follower = PeerName.of(three.get(first.leads() ? 1 : 0));

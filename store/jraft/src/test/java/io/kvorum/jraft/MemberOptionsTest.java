@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.jraft.time.GcPauses;
 import io.kvorum.jraft.wire.AddressBook;
+import io.kvorum.jraft.wire.MemberInstances;
 import io.kvorum.jraft.wire.PeerNetwork;
 import io.kvorum.jraft.wire.PeerSecurity;
 import io.kvorum.jraft.wire.StoredClusterId;
@@ -26,7 +27,14 @@ class MemberOptionsTest {
         var addresses = new AddressBook(directory.resolve("addresses"), self.id(), self.peerAddress());
         var cluster = new StoredClusterId(directory.resolve("cluster"), 7, List.of(self));
         try (ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
-                var network = new PeerNetwork(self.id(), self.peerAddress(), plain, timers, addresses, cluster)) {
+                var network = new PeerNetwork(
+                        self.id(),
+                        self.peerAddress(),
+                        plain,
+                        timers,
+                        addresses,
+                        cluster,
+                        new MemberInstances(directory.resolve("instances"), self.id()))) {
             return new MemberOptions(config, network);
         }
     }

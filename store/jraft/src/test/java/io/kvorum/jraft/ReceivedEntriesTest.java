@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.kvorum.jraft.wire.AddressBook;
+import io.kvorum.jraft.wire.MemberInstances;
 import io.kvorum.jraft.wire.PeerClient;
 import io.kvorum.jraft.wire.PeerName;
 import io.kvorum.jraft.wire.PeerNetwork;
@@ -67,7 +68,13 @@ class ReceivedEntriesTest {
         var addresses = new AddressBook(directory.resolve("book-" + member.id()), member.id(), member.peerAddress());
         var cluster = new StoredClusterId(directory.resolve("cluster-" + member.id()), 7, all);
         return new PeerNetwork(
-                member.id(), member.peerAddress(), new PeerSecurity.PlainOnLoopback(), timers, addresses, cluster);
+                member.id(),
+                member.peerAddress(),
+                new PeerSecurity.PlainOnLoopback(),
+                timers,
+                addresses,
+                cluster,
+                new MemberInstances(directory.resolve("instances"), member.id()));
     }
 
     /** Processes batches of entries sequentially, and holds the first until it is released. */

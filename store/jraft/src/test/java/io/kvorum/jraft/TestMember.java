@@ -33,6 +33,13 @@ public final class TestMember implements AutoCloseable {
         return member;
     }
 
+    static TestMember startMoved(JRaftLogConfig config) {
+        var member = new TestMember(config);
+        member.log.requireConfirmation();
+        member.log.start(member.machine);
+        return member;
+    }
+
     public static JRaftLogConfig config(Path directory, Member self, List<Member> initial, PeerSecurity security) {
         return new JRaftLogConfig(
                 directory.resolve("raft"),

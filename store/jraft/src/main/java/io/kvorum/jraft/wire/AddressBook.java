@@ -172,7 +172,7 @@ public final class AddressBook {
         return all.get(turn.getOrDefault(PeerName.id(peer), 0) % all.size());
     }
 
-    private List<InetSocketAddress> all(PeerId peer) {
+    synchronized List<InetSocketAddress> all(PeerId peer) {
         List<InetSocketAddress> all = new ArrayList<>();
         places.getOrDefault(PeerName.id(peer), List.of()).forEach(place -> all.add(place.address()));
         InetSocketAddress configured = PeerName.address(peer);

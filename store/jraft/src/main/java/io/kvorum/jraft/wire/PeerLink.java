@@ -220,11 +220,7 @@ final class PeerLink {
         private PeerStream open(Lane lane) {
             ManagedChannel channel = dialer.apply(address);
             channels.add(channel);
-            var headers = new Metadata();
-            headers.put(MEMBER, "%016x".formatted(network.self().value()));
-            headers.put(CLUSTER, "%016x".formatted(network.cluster().id()));
-            headers.put(TARGET, "%016x".formatted(peer.value()));
-            return new PeerStream(channel, lane, headers, traffic, new PeerStream.Listener() {
+            return new PeerStream(channel, lane, network.headersFor(peer), traffic, new PeerStream.Listener() {
                 @Override
                 public void answered(long tookNanos) {
                     if (lane == Lane.CONTROL) {
@@ -237,7 +233,8 @@ final class PeerLink {
                     if (!network.authentication().isProven(connection, peer)) {
                         return "the peer's certificate is not valid for the member that was dialed";
                     }
-                    return network.rejectionOf(peer, headers);
+                    String rejected = network.rejectionOf(peer, headers);
+                    return rejected != null ? rejected : network.instances().rejectionOf(peer, headers);
                 }
 
                 @Override

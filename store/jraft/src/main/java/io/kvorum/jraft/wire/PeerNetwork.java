@@ -47,6 +47,7 @@ public final class PeerNetwork implements AutoCloseable {
     private final InetSocketAddress bind;
     private final AddressBook addresses;
     private final StoredClusterId cluster;
+    private final MemberInstances instances;
     private final Authentication authentication;
     private final Optional<SslContext> clientTls;
     private final Optional<SslContext> serverTls;
@@ -63,7 +64,9 @@ public final class PeerNetwork implements AutoCloseable {
             PeerSecurity security,
             ScheduledExecutorService timers,
             AddressBook addresses,
-            StoredClusterId cluster) {
+            StoredClusterId cluster,
+            MemberInstances instances) {
+        this.instances = instances;
         this.addresses = addresses;
         this.cluster = cluster;
         if (security instanceof PeerSecurity.PlainOnLoopback
@@ -97,6 +100,20 @@ public final class PeerNetwork implements AutoCloseable {
 
     StoredClusterId cluster() {
         return cluster;
+    }
+
+    public MemberInstances instances() {
+        return instances;
+    }
+
+    /** The headers that identify this member to a peer. */
+    Metadata headersFor(MemberId peer) {
+        var headers = new Metadata();
+        headers.put(PeerLink.MEMBER, "%016x".formatted(self.value()));
+        headers.put(PeerLink.CLUSTER, "%016x".formatted(cluster.id()));
+        headers.put(PeerLink.TARGET, "%016x".formatted(peer.value()));
+        instances.describe(peer, headers);
+        return headers;
     }
 
     MemberId self() {

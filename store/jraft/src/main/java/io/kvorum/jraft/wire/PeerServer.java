@@ -9,6 +9,7 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.kvorum.model.task.Threads;
 import io.kvorum.raft.MemberId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,7 @@ public final class PeerServer implements RpcServer {
     private volatile @Nullable Server server;
     private volatile ApplyBacklog backlog = new ApplyBacklog(() -> Long.MAX_VALUE);
     private volatile Runnable onAsked = () -> {};
+    private volatile Predicate<MemberId> responds = _ -> false;
 
     public PeerServer(PeerNetwork network) {
         this.network = network;
@@ -66,22 +69,41 @@ public final class PeerServer implements RpcServer {
         for (Lane lane : Lane.values()) {
             service.addMethod(lane.method(), this::accept);
         }
-        return service.build();
+        return service.addMethod(InstanceCall.METHOD, this::acceptInstance).build();
     }
 
     private ServerCall.Listener<Frame> accept(ServerCall<Frame, Frame> call, Metadata headers) {
         String rejected = rejection(call, headers);
         if (rejected != null) {
-            tell(rejected, call);
-            call.close(Status.PERMISSION_DENIED.withDescription(rejected), new Metadata());
-            return new ServerCall.Listener<>() {};
+            return reject(call, rejected);
         }
-        var stream = new ServedStream(member(headers, PeerLink.MEMBER), call, this);
+        MemberId peer = member(headers, PeerLink.MEMBER);
+        // Listed first, so that it is dropped if an instance changes after the check.
+        var stream = new ServedStream(peer, call, this);
         streams.add(stream);
-        var own = new Metadata();
-        own.put(PeerLink.CLUSTER, "%016x".formatted(network.cluster().id()));
-        call.sendHeaders(own);
+        stream.sendHeaders(network.headersFor(peer));
+        rejected = network.instances().rejectionOf(peer, headers);
+        if (rejected != null) {
+            stream.drop(rejected);
+        }
         return stream;
+    }
+
+    private ServerCall.Listener<Frame> acceptInstance(ServerCall<Frame, Frame> call, Metadata headers) {
+        String rejected = rejection(call, headers);
+        if (rejected != null) {
+            return reject(call, rejected);
+        }
+        Threads.start(
+                "instance-request",
+                () -> new InstanceCall(network).serve(member(headers, PeerLink.MEMBER), call, headers, responds));
+        return new ServerCall.Listener<>() {};
+    }
+
+    private ServerCall.Listener<Frame> reject(ServerCall<Frame, Frame> call, String reason) {
+        tell(reason, call);
+        call.close(Status.PERMISSION_DENIED.withDescription(reason), new Metadata());
+        return new ServerCall.Listener<>() {};
     }
 
     /** Logs a rejection at most once an hour, because a peer retries many times per second. */
@@ -142,6 +164,11 @@ public final class PeerServer implements RpcServer {
      */
     public <Q extends Message> void serve(Class<Q> type, Executor executor, BiConsumer<Q, Consumer<Message>> handler) {
         registerProcessor(new PeerRequestHandler<>(type, executor, handler));
+    }
+
+    /** @param probe returns true if the recorded instance of a member responds; may block */
+    public void probeWith(Predicate<MemberId> probe) {
+        responds = probe;
     }
 
     /** Makes this member reject entries while too many wait to be applied. */

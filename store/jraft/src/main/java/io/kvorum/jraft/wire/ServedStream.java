@@ -63,6 +63,9 @@ final class ServedStream extends ServerCall.Listener<Frame> implements Connectio
 
     @Override
     public void onMessage(Frame frame) {
+        if (ended) {
+            return;
+        }
         call.request(1);
         Message request = frame.message();
         if (!isFromPeer(request)) {
@@ -136,6 +139,17 @@ final class ServedStream extends ServerCall.Listener<Frame> implements Connectio
             }
         } catch (IllegalStateException e) {
             LOG.atDebug().addKeyValue("peer", peer).setCause(e).log("dropped a response because the stream was closed");
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void sendHeaders(io.grpc.Metadata headers) {
+        lock.lock();
+        try {
+            if (!ended) {
+                call.sendHeaders(headers);
+            }
         } finally {
             lock.unlock();
         }

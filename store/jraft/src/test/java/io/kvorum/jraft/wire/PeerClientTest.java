@@ -44,7 +44,8 @@ class PeerClientTest {
                 new PeerSecurity.PlainOnLoopback(),
                 timers,
                 new AddressBook(directory.resolve("addresses-" + member.id()), member.id(), member.peerAddress()),
-                new StoredClusterId(directory.resolve("cluster-" + member.id()), 7, List.of(here, there)));
+                new StoredClusterId(directory.resolve("cluster-" + member.id()), 7, List.of(here, there)),
+                new MemberInstances(directory.resolve("instances"), member.id()));
     }
 
     private static final class Echo implements RpcProcessor<PingRequest> {

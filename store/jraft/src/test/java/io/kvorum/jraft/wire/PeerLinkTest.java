@@ -38,7 +38,8 @@ class PeerLinkTest {
                     new PeerSecurity.PlainOnLoopback(),
                     timers,
                     new AddressBook(directory.resolve("addresses"), new MemberId(1), here),
-                    new StoredClusterId(directory.resolve("cluster"), 7, List.of(there)));
+                    new StoredClusterId(directory.resolve("cluster"), 7, List.of(there)),
+                    new MemberInstances(directory.resolve("instances"), new MemberId(1)));
             PeerLink link = new PeerLink(network, PeerName.of(there), Duration.ofMillis(300), () -> {}, () -> {});
 
             link.awaitFirst(Duration.ofSeconds(20));
@@ -61,7 +62,8 @@ class PeerLinkTest {
                         new PeerSecurity.PlainOnLoopback(),
                         timers,
                         new AddressBook(directory.resolve("addresses"), new MemberId(1), here),
-                        new StoredClusterId(directory.resolve("cluster"), 7, List.of(there)))) {
+                        new StoredClusterId(directory.resolve("cluster"), 7, List.of(there)),
+                        new MemberInstances(directory.resolve("instances"), new MemberId(1)))) {
             Function<InetSocketAddress, ManagedChannel> failing = _ -> {
                 throw new IllegalStateException("call was cancelled");
             };
