@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.kubelet.Kubelet;
 import io.kvorum.model.IpNetwork;
+import io.kvorum.model.Revision;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.network.virtualip.Readiness;
@@ -59,7 +60,9 @@ final class VirtualIps implements AutoCloseable {
                 "virtual IPs",
                 new VirtualAddresses(
                         config.node().address(),
-                        certificates.serverCaPem().strip().hashCode(),
+                        new VirtualAddresses.Cluster(
+                                certificates.serverCaPem().strip().hashCode(),
+                                () -> store.status().revision().value() % Revision.RESTORE_JUMP),
                         this::wanted,
                         this::readiness,
                         new NodeWarnings(serving.events(), config.node().name()).withReason("VirtualIPConflict")));

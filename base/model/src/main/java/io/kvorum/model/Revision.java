@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 public record Revision(long value) implements Comparable<Revision> {
     public static final Revision ZERO = new Revision(0);
 
+    /** A snapshot restore adds at least this much, as etcd recommends, so that later revisions are never reused for other content. */
+    public static final long RESTORE_JUMP = 1_000_000_000;
+
     public Revision {
         if (value < 0) {
             throw new IllegalArgumentException("a revision must not be negative, got " + value);

@@ -3,6 +3,7 @@ package io.kvorum.snapshots;
 import io.kvorum.engine.state.RestoredKeys;
 import io.kvorum.files.FileDamage;
 import io.kvorum.model.Bytes;
+import io.kvorum.model.Revision;
 import io.kvorum.pki.BootstrapCipher;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.ServerTokenFile;
@@ -30,7 +31,7 @@ final class TrialRestore {
         try (PlainSnapshot plain = PlainSnapshot.of(snapshot, scratch)) {
             seen = Inspection.of(plain.file());
             password = matchingPassword(seen, serverDirectory);
-            SnapshotRestore.into(state, plain.file(), SnapshotRestore.REVISION_JUMP);
+            SnapshotRestore.into(state, plain.file(), Revision.RESTORE_JUMP);
         }
         SnapshotSecrets secrets = SnapshotSecrets.of(seen.bootstrap().values(), password, serverDirectory);
         long keys = RestoredKeys.read(state, item -> {

@@ -1,5 +1,6 @@
 package io.kvorum.volumes;
 
+import io.kvorum.model.Revision;
 import java.util.Optional;
 
 /**
@@ -8,8 +9,6 @@ import java.util.Optional;
  * @param clusterId changes at a cluster reset; 0 on a server without embedded etcd
  */
 public record History(long clusterId, long revision) {
-    /** A snapshot restore raises the revision by at least this much. */
-    private static final long RESTORE_JUMP = 1_000_000_000;
 
     /** @param uid of the PersistentVolume, which changes when that is created again from YAML */
     record Stamp(String uid, long clusterId, long revision) {}
@@ -17,7 +16,7 @@ public record History(long clusterId, long revision) {
     boolean continues(Stamp stamp, String uid) {
         return uid.equals(stamp.uid())
                 && (clusterId == 0 || stamp.clusterId() == 0 || clusterId == stamp.clusterId())
-                && Math.abs(revision - stamp.revision()) < RESTORE_JUMP;
+                && Math.abs(revision - stamp.revision()) < Revision.RESTORE_JUMP;
     }
 
     Stamp stamp(String uid, Optional<Stamp> previous) {

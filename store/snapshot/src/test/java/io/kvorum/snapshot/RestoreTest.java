@@ -60,7 +60,7 @@ class RestoreTest {
         Path file = directory.resolve("a.db");
         SnapshotWriter.write(file, content);
 
-        SnapshotRestore.into(directory.resolve("state"), file, SnapshotRestore.REVISION_JUMP);
+        SnapshotRestore.into(directory.resolve("state"), file, Revision.RESTORE_JUMP);
 
         try (EmbeddedStore store = open()) {
             var all = store.range(new Operation.Range(KeyRange.all()), Consistency.LINEARIZABLE);
@@ -90,7 +90,7 @@ class RestoreTest {
         Path file = directory.resolve("a.db");
         MemoryContent content = MemoryContent.lively(9, 500, 100);
         SnapshotWriter.write(file, content);
-        SnapshotRestore.into(directory.resolve("state"), file, SnapshotRestore.REVISION_JUMP);
+        SnapshotRestore.into(directory.resolve("state"), file, Revision.RESTORE_JUMP);
         Path again = directory.resolve("again.db");
         long revision;
         try (EmbeddedStore store = open()) {

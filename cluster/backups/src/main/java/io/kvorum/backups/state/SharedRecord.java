@@ -3,6 +3,7 @@ package io.kvorum.backups.state;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
+import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
@@ -20,8 +21,6 @@ public record SharedRecord<T>(Store store, String name, Class<T> type, T initial
     public static final String PREFIX = "/kvorum/backup/";
 
     private static final int MAX_CONFLICTS = 50;
-    /** A snapshot restore raises the revision by at least this much. */
-    private static final long RESTORE_JUMP = 1_000_000_000;
 
     /** Reads this server's replica, which needs no quorum. */
     public T peek() {
@@ -35,7 +34,7 @@ public record SharedRecord<T>(Store store, String name, Class<T> type, T initial
     /** Returns true if the value was last written before a snapshot restore. */
     public boolean isFromSnapshot() {
         return item(Consistency.LINEARIZABLE)
-                .filter(item -> store.readBarrier().value() - item.modified().value() >= RESTORE_JUMP)
+                .filter(item -> store.readBarrier().value() - item.modified().value() >= Revision.RESTORE_JUMP)
                 .isPresent();
     }
 

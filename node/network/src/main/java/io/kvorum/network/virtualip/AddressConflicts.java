@@ -24,9 +24,9 @@ final class AddressConflicts {
     /** A handover from a server of an earlier release takes less. */
     private static final long CONFIRMATION_MILLIS = Duration.ofSeconds(10).toMillis();
 
-    private record Sighting(InetAddress address, Mac host, long firstMillis, long lastMillis) {}
+    private record Sighting(String description, long firstMillis, long lastMillis) {}
 
-    private record Conflict(InetAddress address, boolean isHeld) {}
+    private record Conflict(InetAddress address, boolean isHeld, boolean isOfRival) {}
 
     private final Consumer<String> warning;
     private final Map<Conflict, Long> reportedAtMillis = new LinkedHashMap<>();
@@ -38,14 +38,11 @@ final class AddressConflicts {
 
     /** @param isHeld true if this server holds the address too; it is then the leader, so the other host is not an older server */
     void report(InetAddress address, Mac host, boolean isHeld, long nowMillis) {
-        long firstMillis = current(nowMillis).map(Sighting::firstMillis).orElse(nowMillis);
-        sighting = new Sighting(address, host, firstMillis, nowMillis);
-        var conflict = new Conflict(address, isHeld);
-        Long reported = reportedAtMillis.get(conflict);
-        if (reported != null && nowMillis - reported < REPEAT_MILLIS) {
+        String description =
+                "the foreign host %s answers for the virtual IP %s".formatted(host, address.getHostAddress());
+        if (!note(new Conflict(address, isHeld, false), description, nowMillis)) {
             return;
         }
-        reportedAtMillis.put(conflict, nowMillis);
         var entry = (isHeld ? LOG.atError() : LOG.atWarn())
                 .addKeyValue("address", address.getHostAddress())
                 .addKeyValue("host", host);
@@ -61,12 +58,35 @@ final class AddressConflicts {
         }
     }
 
+    void reportRival(InetAddress address, Mac host, long nowMillis) {
+        String description =
+                "the server %s of another cluster has the same virtual IP %s".formatted(host, address.getHostAddress());
+        if (note(new Conflict(address, false, true), description, nowMillis)) {
+            LOG.atError()
+                    .addKeyValue("address", address.getHostAddress())
+                    .addKeyValue("host", host)
+                    .log(
+                            "another cluster has the same virtual IP, which the older cluster keeps; uninstall the newer one, or change its address");
+            warning.accept("The server %s of another cluster has the same virtual IP %s."
+                    .formatted(host, address.getHostAddress()));
+        }
+    }
+
+    /** Returns true if the conflict must be logged. */
+    private boolean note(Conflict conflict, String description, long nowMillis) {
+        sighting = new Sighting(
+                description, current(nowMillis).map(Sighting::firstMillis).orElse(nowMillis), nowMillis);
+        Long reported = reportedAtMillis.get(conflict);
+        if (reported != null && nowMillis - reported < REPEAT_MILLIS) {
+            return false;
+        }
+        reportedAtMillis.put(conflict, nowMillis);
+        return true;
+    }
+
     List<NodeProblem> problems(long nowMillis) {
         return current(nowMillis).filter(seen -> seen.lastMillis() - seen.firstMillis() >= CONFIRMATION_MILLIS).stream()
-                .map(seen -> new NodeProblem(
-                        ProblemKind.VIRTUAL_IP_CONFLICT,
-                        "the foreign host %s answers for the virtual IP %s"
-                                .formatted(seen.host(), seen.address().getHostAddress())))
+                .map(seen -> new NodeProblem(ProblemKind.VIRTUAL_IP_CONFLICT, seen.description()))
                 .toList();
     }
 

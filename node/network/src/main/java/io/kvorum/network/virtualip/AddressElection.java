@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether this server holds one virtual IP; see docs/decisions/virtual-ip.md. Deterministic and single-threaded. All times are
- * milliseconds of a monotonic clock. A foreign host is one that answers for the address but sends no claims.
+ * milliseconds of a monotonic clock. A foreign host is one that answers for the address but sends no claims. A rival is a server of another cluster.
  *
  * <pre>
  * STANDBY   to CANDIDATE  no server holds the address, or its holder has a lower priority
  * CANDIDATE to STANDBY    that is no longer so, there is a better candidate, or a foreign host answers
  * CANDIDATE to HOLDER     the candidacy has lasted long enough
- * HOLDER    to STANDBY    there is a better holder, or a foreign host keeps answering
+ * HOLDER    to STANDBY    there is a better holder, a foreign host keeps answering, or an older rival holds the address
  * </pre>
  */
 final class AddressElection {
@@ -59,10 +59,13 @@ final class AddressElection {
 
     private record ForeignHost(Mac mac, long firstAnswerAt, long lastAnswerAt) {}
 
+    private record Rival(List<Mac> interfaces, Role role, Seniority seniority, long heardAt) {}
+
     private final Mac self;
     private final long startedAt;
     private final Map<Mac, Peer> peers = new LinkedHashMap<>();
     private @Nullable ForeignHost foreign;
+    private final Map<Mac, Rival> rivals = new LinkedHashMap<>();
     private Role role = Role.STANDBY;
     private int priority;
     private long roleSince = NEVER;
@@ -98,14 +101,28 @@ final class AddressElection {
         }
     }
 
+    void onRivalClaim(List<Mac> interfaces, Claim claim, Seniority seniority, long now) {
+        if (rivals.size() < MAX_PEERS || rivals.containsKey(interfaces.getFirst())) {
+            rivals.put(interfaces.getFirst(), new Rival(interfaces, claim.role(), seniority, now));
+        }
+        if (foreign != null && interfaces.contains(foreign.mac())) {
+            foreign = null;
+        }
+        if (claim.role() == Role.HOLDER) {
+            contestedAt = now;
+        }
+    }
+
     /** Records that another host has answered a probe or announced the address. */
     void onAnswer(Mac from, long now) {
         Optional<Peer> peer = peers.values().stream()
                 .filter(each -> each.interfaces().contains(from))
                 .findFirst();
-        if (peer.isEmpty()) {
+        if (peer.isEmpty()
+                && rivals.values().stream()
+                        .noneMatch(rival -> rival.interfaces().contains(from))) {
             foreign = new ForeignHost(from, foreign == null ? now : foreign.firstAnswerAt(), now);
-        } else if (peer.get().claim().role() == Role.HOLDER) {
+        } else if (peer.isPresent() && peer.get().claim().role() == Role.HOLDER) {
             holderAnsweredAt = now;
         }
         contestedAt = now;
@@ -149,8 +166,13 @@ final class AddressElection {
                 .map(ForeignHost::mac);
     }
 
+    Optional<Mac> rival() {
+        return rivals.keySet().stream().findFirst();
+    }
+
     private void expire(long now) {
         peers.values().removeIf(peer -> now - peer.heardAt() >= PEER_RETENTION);
+        rivals.values().removeIf(rival -> now - rival.heardAt() >= PEER_RETENTION);
         if (foreign != null && now - foreign.lastAnswerAt() >= FOREIGN_TIMEOUT) {
             foreign = null;
         }
@@ -160,6 +182,9 @@ final class AddressElection {
         return priority != Readiness.STOPPING
                 && now - startedAt >= HOLDER_TIMEOUT
                 && (foreign == null || readiness.isLeader())
+                && rivals.values().stream()
+                        .noneMatch(rival -> rival.seniority() == Seniority.OLDER
+                                || (rival.seniority() == Seniority.SIMILAR && holds(rival, now)))
                 && !anyPeer(Role.HOLDER, HOLDER_TIMEOUT, now, peer -> !mayPreempt(peer, now))
                 && !anyPeer(Role.CANDIDATE, CANDIDACY, now, this::isBetter);
     }
@@ -183,7 +208,20 @@ final class AddressElection {
     private boolean mustYield(Readiness readiness, long now) {
         boolean wasPaused = now - steppedAt >= HOLDER_TIMEOUT;
         return anyPeer(Role.HOLDER, HOLDER_TIMEOUT, now, peer -> wasPaused || isBetter(peer))
-                || (!readiness.isLeader() && hasForeignAnsweredFor(FOREIGN_CONFIRMATION));
+                || (!readiness.isLeader() && hasForeignAnsweredFor(FOREIGN_CONFIRMATION))
+                || rivals.values().stream().anyMatch(rival -> holds(rival, now) && prevails(rival));
+    }
+
+    private static boolean holds(Rival rival, long now) {
+        return rival.role() == Role.HOLDER && now - rival.heardAt() < HOLDER_TIMEOUT;
+    }
+
+    private boolean prevails(Rival rival) {
+        return switch (rival.seniority()) {
+            case OLDER -> true;
+            case SIMILAR -> rival.interfaces().getFirst().bits() < self.bits();
+            case YOUNGER -> false;
+        };
     }
 
     private boolean hasForeignAnsweredFor(long time) {
@@ -206,8 +244,11 @@ final class AddressElection {
 
     private Actions actions(Readiness readiness, long now) {
         long interval = role == Role.CANDIDATE ? CANDIDATE_INTERVAL : CLAIM_INTERVAL;
-        // A new standby repeats its claim, because the holder may not have noticed the conflict.
-        boolean isClaiming = role != Role.STANDBY || now - roleSince < HOLDER_TIMEOUT;
+        // A new standby repeats its claim, because the holder may not have noticed the conflict. So does one beside a
+        // rival.
+        boolean isClaiming = role != Role.STANDBY
+                || now - roleSince < HOLDER_TIMEOUT
+                || rivals.values().stream().anyMatch(rival -> holds(rival, now));
         // Intervals begin at the same times for all addresses, so that their claims share a frame.
         boolean claims = isClaiming && Math.floorDiv(now, interval) != Math.floorDiv(claimedAt, interval);
         boolean probes = isProbeDue(readiness, now);

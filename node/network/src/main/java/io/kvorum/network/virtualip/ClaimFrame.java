@@ -14,8 +14,9 @@ import java.util.Optional;
  * The Ethernet broadcast that carries a server's claims. docs/decisions/virtual-ip.md specifies the format.
  *
  * @param interfaces the server's interfaces; the first one sends the frame
+ * @param writes the number of writes in the cluster's history; 0 from release 1.0
  */
-record ClaimFrame(int clusterId, List<Mac> interfaces, List<Entry> entries) {
+record ClaimFrame(int clusterId, List<Mac> interfaces, List<Entry> entries, long writes) {
     /** The first local experimental EtherType of IEEE 802. */
     static final short ETHER_TYPE = (short) 0x88b5;
 
@@ -42,6 +43,7 @@ record ClaimFrame(int clusterId, List<Mac> interfaces, List<Entry> entries) {
             frame.put((byte) ROLE_CODES.indexOf(entry.claim().role()))
                     .put((byte) entry.claim().priority());
         }
+        frame.putLong(writes);
         return Arrays.copyOf(frame.array(), frame.position());
     }
 
@@ -66,7 +68,11 @@ record ClaimFrame(int clusterId, List<Mac> interfaces, List<Entry> entries) {
             }
             return interfaces.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new ClaimFrame(clusterId, List.copyOf(interfaces), List.copyOf(entries)));
+                    : Optional.of(new ClaimFrame(
+                            clusterId,
+                            List.copyOf(interfaces),
+                            List.copyOf(entries),
+                            frame.remaining() < Long.BYTES ? 0 : frame.getLong()));
         } catch (BufferUnderflowException | IndexOutOfBoundsException | UnknownHostException malformed) {
             return Optional.empty();
         }

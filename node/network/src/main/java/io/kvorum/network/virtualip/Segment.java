@@ -40,12 +40,11 @@ final class Segment implements AutoCloseable {
         return () -> socket.awaitReadable(timeoutMillis);
     }
 
-    /** Returns the claims that have arrived from this cluster's other servers. */
+    /** Returns the claims that have arrived from other servers, of any cluster. */
     List<ClaimFrame> receiveClaims() {
         return socket(ClaimFrame.ETHER_TYPE).receiveFrames(MAX_FRAMES).stream()
                 .flatMap(frame -> ClaimFrame.decode(frame).stream())
-                .filter(frame -> frame.clusterId() == clusterId
-                        && !frame.interfaces().getFirst().equals(device.mac()))
+                .filter(frame -> !frame.interfaces().getFirst().equals(device.mac()))
                 .toList();
     }
 
@@ -59,11 +58,12 @@ final class Segment implements AutoCloseable {
                 .toList();
     }
 
-    void claim(List<ClaimFrame.Entry> entries) {
+    void claim(List<ClaimFrame.Entry> entries, long writes) {
         for (int from = 0; from < entries.size(); from += ClaimFrame.MAX_ENTRIES) {
             List<ClaimFrame.Entry> part =
                     entries.subList(from, Math.min(entries.size(), from + ClaimFrame.MAX_ENTRIES));
-            socket(ClaimFrame.ETHER_TYPE).sendFrame(new ClaimFrame(clusterId, device.hostMacs(), part).encode());
+            socket(ClaimFrame.ETHER_TYPE)
+                    .sendFrame(new ClaimFrame(clusterId, device.hostMacs(), part, writes).encode());
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,8 +32,16 @@ public final class VirtualAddresses implements AutoCloseable {
     private static final Duration HANDOVER_TIMEOUT = Duration.ofMillis(500);
     private static final long INTERFACE_CHECK_MILLIS = 10_000;
 
+    /**
+     * This server's cluster.
+     *
+     * @param id distinguishes the clusters on one network segment
+     * @param writes returns the number of writes in its history, by which the older of two clusters keeps an address
+     */
+    public record Cluster(int id, LongSupplier writes) {}
+
     private final InetAddress nodeAddress;
-    private final int clusterId;
+    private final Cluster cluster;
     private final Supplier<List<InetAddress>> wanted;
     private final Supplier<Readiness> readiness;
     private final BackgroundTask task;
@@ -51,18 +60,17 @@ public final class VirtualAddresses implements AutoCloseable {
      * None of the functions may block.
      *
      * @param nodeAddress selects the interface
-     * @param clusterId distinguishes the clusters on one network segment
      * @param wanted the addresses that this server can hold
      * @param warning receives the descriptions of address conflicts
      */
     public VirtualAddresses(
             String nodeAddress,
-            int clusterId,
+            Cluster cluster,
             Supplier<List<InetAddress>> wanted,
             Supplier<Readiness> readiness,
             Consumer<String> warning) {
         this.nodeAddress = InetAddress.ofLiteral(nodeAddress);
-        this.clusterId = clusterId;
+        this.cluster = cluster;
         this.wanted = wanted;
         this.readiness = readiness;
         this.conflicts = new AddressConflicts(warning);
@@ -109,7 +117,7 @@ public final class VirtualAddresses implements AutoCloseable {
             interfaceCheckedAtMillis = now;
             if (segment == null || !segment.update(device)) {
                 disconnect();
-                segment = new Segment(device, clusterId);
+                segment = new Segment(device, cluster.id());
             }
         }
         return segment;
@@ -136,6 +144,7 @@ public final class VirtualAddresses implements AutoCloseable {
             if (election.isHolder()) {
                 won.add(address);
             }
+            election.rival().ifPresent(host -> conflicts.reportRival(address, host, now));
             election.foreignHost().ifPresent(host -> conflicts.report(address, host, election.isHolder(), now));
         });
         held.set(won, on.device(), now);
@@ -149,7 +158,17 @@ public final class VirtualAddresses implements AutoCloseable {
     private void receive(Segment on, long now) {
         for (ClaimFrame frame : on.receiveClaims()) {
             for (ClaimFrame.Entry entry : frame.entries()) {
-                election(entry.address()).ifPresent(each -> each.onClaim(frame.interfaces(), entry.claim(), now));
+                election(entry.address()).ifPresent(each -> {
+                    if (frame.clusterId() == cluster.id()) {
+                        each.onClaim(frame.interfaces(), entry.claim(), now);
+                    } else {
+                        each.onRivalClaim(
+                                frame.interfaces(),
+                                entry.claim(),
+                                Seniority.of(frame.writes(), cluster.writes().getAsLong()),
+                                now);
+                    }
+                });
             }
         }
         for (NeighbourFrames.Answer answer : on.receiveAnswers()) {
@@ -162,14 +181,14 @@ public final class VirtualAddresses implements AutoCloseable {
     }
 
     /** Sends the claims first, so that the other servers recognise the sender of the announcements. */
-    private static void send(Segment on, Map<InetAddress, AddressElection.Actions> actions) {
+    private void send(Segment on, Map<InetAddress, AddressElection.Actions> actions) {
         List<ClaimFrame.Entry> claims = new ArrayList<>();
         actions.forEach((address, action) -> {
             if (action.claim() != null) {
                 claims.add(new ClaimFrame.Entry(address, action.claim()));
             }
         });
-        on.claim(claims);
+        on.claim(claims, cluster.writes().getAsLong());
         actions.forEach((address, action) -> {
             if (action.probes()) {
                 on.probe(address);

@@ -18,7 +18,8 @@ final class AddressDriver {
         var due = new AtomicReference<List<InetAddress>>(List.of());
         var readiness = new Readiness(Readiness.Proxy.READY, false, false);
         var lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        try (var _ = new VirtualAddresses(arguments[0], 1, due::get, () -> readiness, _ -> {})) {
+        try (var _ = new VirtualAddresses(
+                arguments[0], new VirtualAddresses.Cluster(1, () -> 1), due::get, () -> readiness, _ -> {})) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 due.set(Stream.of(line.split(" ", -1))
                         .filter(word -> !word.isEmpty())

@@ -37,6 +37,30 @@ class AddressElectionTest {
     }
 
     @Test
+    void theLeaderOfAnotherClusterDoesNotTakeTheAddressAndBothReportIt() {
+        for (long writes : List.of(500L, 10_001L)) {
+            simulate((holder, other) -> {
+                other.writes = writes;
+                other.readiness = LEADER;
+                other.start();
+                assertNoTakeoverFor(8000);
+                assertThat(Objects.requireNonNull(holder.election).rival()).contains(other.mac);
+                assertThat(Objects.requireNonNull(other.election).rival()).isPresent();
+            });
+        }
+    }
+
+    @Test
+    void theOlderClusterTakesTheAddressFromAYoungerOne() {
+        simulate((holder, _) -> {
+            holder.writes = 500;
+            holder.readiness = LEADER;
+            assertThat(holderAfter(3000)).isNotEqualTo(holder);
+            assertNoTakeoverFor(8000);
+        });
+    }
+
+    @Test
     void aShortPauseDoesNotMoveTheAddress() {
         simulate((holder, _) -> {
             int takeovers = segment.takeovers;

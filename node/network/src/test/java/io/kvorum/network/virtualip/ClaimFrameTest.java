@@ -12,13 +12,14 @@ import org.junit.jupiter.api.Test;
 class ClaimFrameTest {
     private static final Mac MAC = new Mac(0xfe00_8000_0001L);
     private static final Claim CLAIM = new Claim(Claim.Role.HOLDER, 60);
-    private static final ClaimFrame FRAME =
-            new ClaimFrame(7, List.of(MAC), List.of(new ClaimFrame.Entry(InetAddress.ofLiteral("192.0.2.1"), CLAIM)));
+    private static final ClaimFrame FRAME = new ClaimFrame(
+            7, List.of(MAC), List.of(new ClaimFrame.Entry(InetAddress.ofLiteral("192.0.2.1"), CLAIM)), 258);
 
     @Test
     void theFormatIsStable() {
         assertThat(HexFormat.of().formatHex(FRAME.encode()))
-                .isEqualTo("fffffffffffffe008000000188b5" + "4b56495000000007" + "01fe0080000001" + "0104c0000201023c");
+                .isEqualTo("fffffffffffffe008000000188b5" + "4b56495000000007" + "01fe0080000001" + "0104c0000201023c"
+                        + "0000000000000102");
     }
 
     @Test
@@ -27,14 +28,18 @@ class ClaimFrameTest {
         var frame = new ClaimFrame(
                 -1,
                 Collections.nCopies(ClaimFrame.MAX_INTERFACES, MAC),
-                Collections.nCopies(ClaimFrame.MAX_ENTRIES, entry));
+                Collections.nCopies(ClaimFrame.MAX_ENTRIES, entry),
+                1);
 
         assertThat(ClaimFrame.decode(Arrays.copyOf(frame.encode(), 1500))).contains(frame);
     }
 
     @Test
     void malformedFramesAreIgnored() {
-        byte[] bytes = FRAME.encode();
+        byte[] bytes = Arrays.copyOf(FRAME.encode(), FRAME.encode().length - Long.BYTES);
+        assertThat(ClaimFrame.decode(bytes).map(ClaimFrame::writes))
+                .as("a frame of release 1.0")
+                .contains(0L);
         for (int length = 0; length < bytes.length; length++) {
             assertThat(ClaimFrame.decode(Arrays.copyOf(bytes, length))).isEmpty();
         }

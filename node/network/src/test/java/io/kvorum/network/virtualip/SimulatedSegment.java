@@ -62,6 +62,9 @@ final class SimulatedSegment {
         int partition;
         boolean dropsClaims;
 
+        /** Also identifies the cluster. */
+        long writes = 10_000;
+
         @Nullable
         AddressElection election;
 
@@ -147,7 +150,13 @@ final class SimulatedSegment {
             Claim claim = actions.claim();
             if (claim != null && !dropsClaims) {
                 broadcast(to -> {
-                    to.inbox.add(receiver -> receiver.onClaim(List.of(mac), claim, to.clock()));
+                    to.inbox.add(receiver -> {
+                        if (writes == to.writes) {
+                            receiver.onClaim(List.of(mac), claim, to.clock());
+                        } else {
+                            receiver.onRivalClaim(List.of(mac), claim, Seniority.of(writes, to.writes), to.clock());
+                        }
+                    });
                     after(random.nextInt(5), to::step);
                 });
             }

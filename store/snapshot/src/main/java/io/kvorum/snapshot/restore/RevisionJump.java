@@ -27,7 +27,7 @@ public record RevisionJump(Revision replaced, Instant now) {
     /** Returns the revision at which a snapshot of the given revision starts. */
     public Revision from(Revision snapshot) {
         long millis = Duration.between(EPOCH, now).toMillis();
-        long known = Math.max(snapshot.value(), replaced.value()) + SnapshotRestore.REVISION_JUMP;
+        long known = Math.max(snapshot.value(), replaced.value()) + Revision.RESTORE_JUMP;
         // Two hosts with wrong clocks cannot order their restores, but they start far apart.
         long offset = Math.floorMod(millis, 1_000_000) * 100_000L;
         long ofClock = Math.clamp(millis, 0, MAX_AGE.toMillis()) * REVISIONS_PER_MILLISECOND;

@@ -24,8 +24,6 @@ import java.util.function.UnaryOperator;
  * old cluster. Stateless.
  */
 public final class SnapshotRestore {
-    /** The revision bump that etcd recommends, so that revisions written after the snapshot are never reused for other content. */
-    public static final long REVISION_JUMP = 1_000_000_000;
 
     /**
      * The position at which a restored member's log starts. It is after the first entry, so that a member with an empty state cannot
