@@ -10,6 +10,7 @@ import io.kvorum.status.doctor.facts.PlacementFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -68,6 +69,36 @@ final class PlacementCheck {
         if (!packaged.isEmpty()) {
             reportPackaged(String.join(" and ", packaged));
         }
+        facts.plans().stream()
+                .filter(plan -> !untrusted.isEmpty() && !requiresTrust(plan.at("/spec/nodeSelector")))
+                .forEach(this::reportPlan);
+    }
+
+    /** Returns true if the selector needs a label that no agent can set. A Plan without a selector selects no node. */
+    private static boolean requiresTrust(JsonNode selector) {
+        return !selector.isObject()
+                || Stream.concat(
+                                selector.path("matchLabels").propertyNames().stream(),
+                                selector.path("matchExpressions")
+                                        .valueStream()
+                                        .filter(term -> List.of("In", "Exists")
+                                                .contains(term.path("operator").asString("")))
+                                        .map(term -> term.path("key").asString("")))
+                        .anyMatch(key -> key.startsWith("node-role.kubernetes.io/")
+                                || key.startsWith("node-restriction.kubernetes.io/"));
+    }
+
+    private void reportPlan(JsonNode plan) {
+        String name = plan.at("/metadata/name").asString("");
+        report(
+                "the Plan " + name,
+                "Apply examples/agent-upgrade-account.yaml before the command. Containers keep running during an upgrade, so no drain is needed.",
+                "kubectl patch -n %s plans.upgrade.cattle.io %s --type merge -p %s"
+                        .formatted(
+                                FixCommands.quote(plan.at("/metadata/namespace").asString("")),
+                                FixCommands.quote(name),
+                                FixCommands.quote(
+                                        "{\"spec\":{\"serviceAccountName\":\"agent-upgrade\",\"cordon\":false,\"drain\":null}}")));
     }
 
     private void reportPackaged(String subject) {

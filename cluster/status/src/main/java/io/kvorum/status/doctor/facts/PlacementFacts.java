@@ -8,9 +8,13 @@ import tools.jackson.databind.JsonNode;
  *
  * @param system the namespace kube-system
  * @param workloads the Deployments and DaemonSets of such pods, including those that K3s deployed
+ * @param plans the system-upgrade-controller's Plans whose service account can read Secrets or change Nodes
  */
-public record PlacementFacts(JsonNode system, List<JsonNode> workloads, boolean servesHelmCharts) {
+public record PlacementFacts(
+        JsonNode system, List<JsonNode> workloads, boolean servesHelmCharts, List<JsonNode> plans) {
+
     public PlacementFacts {
         workloads = List.copyOf(workloads);
+        plans = List.copyOf(plans);
     }
 }

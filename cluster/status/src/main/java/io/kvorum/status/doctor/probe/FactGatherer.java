@@ -32,6 +32,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Runs the probes of one {@code k3s doctor} in parallel. It contacts only the cluster's nodes and {@code --server}. Used by one thread. */
 public final class FactGatherer {
@@ -184,7 +186,40 @@ public final class FactGatherer {
         return new PlacementFacts(
                 api.read(server, "/api/v1/namespaces/kube-system?resourceVersion=0", JsonNode.class),
                 workloads,
-                api.find(server, "/apis/helm.cattle.io/v1").isPresent());
+                api.find(server, "/apis/helm.cattle.io/v1").isPresent(),
+                privilegedPlans(server));
+    }
+
+    private List<JsonNode> privilegedPlans(URI server) throws IOException {
+        List<JsonNode> plans = new ArrayList<>();
+        for (JsonNode plan : api.find(server, "/apis/upgrade.cattle.io/v1/plans?limit=20").stream()
+                .flatMap(list -> list.path("items").valueStream())
+                .toList()) {
+            String account = "system:serviceaccount:%s:%s"
+                    .formatted(
+                            plan.at("/metadata/namespace").asString(""),
+                            plan.at("/spec/serviceAccountName").asString("default"));
+            if (isAllowed(server, account, "get", "secrets") || isAllowed(server, account, "patch", "nodes")) {
+                plans.add(plan);
+            }
+        }
+        return plans;
+    }
+
+    private boolean isAllowed(URI server, String user, String verb, String resource) throws IOException {
+        ObjectNode review = JsonMapper.shared()
+                .createObjectNode()
+                .put("apiVersion", "authorization.k8s.io/v1")
+                .put("kind", "SubjectAccessReview");
+        review.putObject("spec")
+                .put("user", user)
+                .putObject("resourceAttributes")
+                .put("verb", verb)
+                .put("resource", resource);
+        return api.post(server, "/apis/authorization.k8s.io/v1/subjectaccessreviews", review.toString())
+                .read(JsonNode.class)
+                .at("/status/allowed")
+                .asBoolean(false);
     }
 
     private List<Supplier<Peer>> startPeers(Topology topology) {

@@ -28,7 +28,7 @@ class PlacementCheckTest {
         JsonNode system = yaml("metadata: {annotations: {kvorum.io/trusted-placement: '%s'}}".formatted(isEnabled));
         return PlacementCheck.judge(
                         "h1",
-                        Fact.of(new PlacementFacts(system, List.of(traefik), true)),
+                        Fact.of(new PlacementFacts(system, List.of(traefik), true, List.of())),
                         Fact.of(yaml("items: " + List.of(nodes))))
                 .findings();
     }
@@ -64,5 +64,22 @@ class PlacementCheckTest {
                 .singleElement()
                 .asString()
                 .contains("kubectl patch -n kube-system deployment/traefik", "nodeAffinity");
+    }
+
+    @Test
+    void aPrivilegedPlanIsReportedUnlessItNeedsALabelThatAgentsCannotSet() {
+        String plan =
+                "metadata: {name: %1$s, namespace: up}\nspec: {nodeSelector: {matchExpressions: [{key: node-role.kubernetes.io/control-plane, operator: %1$s}]}}";
+        var facts = new PlacementFacts(
+                yaml("metadata: {}"),
+                List.of(),
+                false,
+                List.of(yaml(plan.formatted("Exists")), yaml(plan.formatted("DoesNotExist"))));
+
+        assertThat(PlacementCheck.judge("h1", Fact.of(facts), Fact.of(yaml("items: " + List.of(SERVER, AGENT))))
+                        .findings())
+                .singleElement()
+                .asString()
+                .contains("the Plan DoesNotExist", "agent-upgrade");
     }
 }
