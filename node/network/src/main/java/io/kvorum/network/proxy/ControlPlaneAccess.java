@@ -3,9 +3,11 @@ package io.kvorum.network.proxy;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.kvorum.network.RuleValues;
+import io.kvorum.replication.VolumeSpec;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +43,19 @@ public record ControlPlaneAccess(
 
     public ControlPlaneAccess withWireGuard() {
         return new ControlPlaneAccess(ports, addresses, endpoints, true);
+    }
+
+    /** Adds the ports of replicated volumes. They are free in a cluster without such volumes. */
+    ControlPlaneAccess withReplication() {
+        return new ControlPlaneAccess(
+                Stream.concat(
+                                ports.stream(),
+                                IntStream.rangeClosed(VolumeSpec.Storage.FIRST_PORT, VolumeSpec.Storage.LAST_PORT)
+                                        .boxed())
+                        .toList(),
+                addresses,
+                endpoints,
+                hasWireGuard);
     }
 
     boolean hasPort(String protocol, int port) {

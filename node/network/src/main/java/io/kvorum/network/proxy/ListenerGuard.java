@@ -7,7 +7,9 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.objects.AgentAddresses;
 import io.kvorum.client.objects.LoadBalancerPorts;
 import io.kvorum.client.objects.NodeClaims;
+import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.model.IpNetwork;
+import io.kvorum.replication.NodeStorage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -71,7 +73,8 @@ final class ListenerGuard {
             @Nullable Node own,
             Function<String, List<Node>> nodesAt) {
         this.config = config;
-        this.controlPlane = apiServers.map(config.controlPlane()::with).orElse(config.controlPlane());
+        ControlPlaneAccess access = apiServers.map(config.controlPlane()::with).orElse(config.controlPlane());
+        this.controlPlane = replicatesVolumes(own) ? access.withReplication() : access;
         this.endpoints = new HashSet<>(endpoints);
         apiServers.ifPresent(this::addEndpoints);
         this.ownBalancerPorts = own == null ? Set.of() : LoadBalancerPorts.of(own);
@@ -86,6 +89,10 @@ final class ListenerGuard {
                         .filter(cidr::contains)
                         .isEmpty())
                 .toList();
+    }
+
+    static boolean replicatesVolumes(@Nullable Node node) {
+        return node != null && VolumeAnnotations.of(node, NodeStorage.CHECKSUM).isPresent();
     }
 
     private void addEndpoints(EndpointSlice apiServers) {

@@ -148,7 +148,11 @@ public final class ServiceProxy implements AutoCloseable {
     private static List<Object> guarded(@Nullable Node node) {
         return node == null
                 ? List.of()
-                : List.of(NodeClaims.addresses(node), LoadBalancerPorts.of(node), NodeClaims.isServer(node));
+                : List.of(
+                        NodeClaims.addresses(node),
+                        LoadBalancerPorts.of(node),
+                        NodeClaims.isServer(node),
+                        ListenerGuard.replicatesVolumes(node));
     }
 
     private boolean isExposed(@Nullable Node node) {

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.objects.AgentAddresses;
 import io.kvorum.client.objects.LoadBalancerPorts;
+import io.kvorum.replication.NodeStorage;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -129,6 +130,17 @@ class ListenerGuardTest {
         assertThat(outside(service))
                 .isEqualTo(new ServicePortRules.Outside(
                         Optional.empty(), List.of(), List.of("10.0.0.200"), List.of(), false));
+    }
+
+    @Test
+    void replicationPortsAreReservedOnlyInAClusterWithReplicatedVolumes() {
+        node("10.0.0.9", "");
+        Service service = service("shop", 17_999, "10.0.0.9");
+        assertThat(outside(service).balancerAddresses()).containsExactly("10.0.0.9");
+
+        nodes.get("10.0.0.9").getMetadata().getAnnotations().put(NodeStorage.CHECKSUM, "any");
+
+        assertThat(outside(service).balancerAddresses()).isEmpty();
     }
 
     @Test
