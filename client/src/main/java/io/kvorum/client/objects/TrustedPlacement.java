@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.Toleration;
 import io.kvorum.client.Json;
 import io.kvorum.client.ObjectKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -50,7 +51,11 @@ public record TrustedPlacement(boolean isEnabled, boolean isServerPending, List<
     }
 
     public static boolean isTrusted(Node node) {
-        return hasLabel(node, SERVER) || hasLabel(node, LABEL);
+        return isTrusted(node.getMetadata().getLabels());
+    }
+
+    public static boolean isTrusted(Map<String, String> nodeLabels) {
+        return "true".equals(nodeLabels.get(SERVER)) || "true".equals(nodeLabels.get(LABEL));
     }
 
     private static boolean hasLabel(Node node, String label) {

@@ -133,7 +133,8 @@ final class BackupRun {
         List<SavedVolume> due = new ArrayList<>();
         for (LocalVolume listed : context.site().volumes()) {
             LocalVolume volume = listed.volume().isShared() && !context.site().isReady(listed.node())
-                    ? listed.on(context.site().leastUsedNode(List.of()).orElse(""))
+                    ? listed.on(
+                            context.site().nodeFor(List.of(listed), List.of()).orElse(""))
                     : listed;
             String name = volume.volume().name();
             String holder =

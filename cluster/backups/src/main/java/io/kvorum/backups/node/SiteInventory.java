@@ -1,5 +1,9 @@
 package io.kvorum.backups.node;
 
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import io.kvorum.client.Json;
+import io.kvorum.client.objects.TrustedPlacement;
+import io.kvorum.client.volume.VolumeMatch;
 import io.kvorum.status.workload.ObjectSource;
 import java.io.IOException;
 import java.util.Collection;
@@ -21,18 +25,26 @@ public final class SiteInventory {
     private static final int MAX_LABEL_CHARS = 1000;
 
     /** @param acceptsPods false if the node is cordoned or tainted */
-    public record SiteNode(String name, String hostName, boolean isReady, boolean acceptsPods) {}
+    public record SiteNode(
+            String name, String hostName, boolean isReady, boolean acceptsPods, Map<String, String> labels) {
+        boolean isTrusted() {
+            return TrustedPlacement.isTrusted(labels);
+        }
+    }
 
     private record Claim(String key, Map<String, String> labels, boolean isExcluded) {}
 
     private final Callable<List<Optional<LocalVolume>>> volumes;
     private final Callable<List<Claim>> claims;
     private final Callable<List<SiteNode>> nodes;
+    private final Callable<List<StorageClass>> classes;
 
     public SiteInventory(ObjectSource objects) {
         this.volumes = objects.summaries("", "persistentvolumes", "", LocalVolume::of);
         this.claims = objects.summaries("", "persistentvolumeclaims", "", SiteInventory::claim);
         this.nodes = objects.summaries("", "nodes", "", SiteInventory::readNode);
+        this.classes = objects.summaries(
+                "storage.k8s.io", "storageclasses", "", object -> Json.read(object.toString(), StorageClass.class));
     }
 
     /** Returns the volumes, sorted by claim. */
@@ -62,13 +74,33 @@ public final class SiteInventory {
         return node(name).filter(SiteNode::isReady).isPresent();
     }
 
-    /** Selects the Ready node that has the fewest volumes, and prefers one that accepts pods. */
-    public Optional<String> leastUsedNode(Collection<String> alsoUsed) throws IOException {
-        List<String> used = Stream.concat(volumes().stream().map(LocalVolume::node), alsoUsed.stream())
+    /** Selects a node for volumes that leave one node together; see {@link #select}. */
+    public Optional<String> nodeFor(List<LocalVolume> moved, Collection<String> alsoUsed) throws IOException {
+        List<String> names = moved.stream()
+                .map(volume -> volume.json().at("/spec/storageClassName").asString(""))
                 .toList();
-        return nodes().stream()
-                .filter(SiteNode::isReady)
+        return select(
+                nodes(),
+                moved.getFirst().node(),
+                list(classes).stream()
+                        .filter(each -> names.contains(each.getMetadata().getName()))
+                        .toList(),
+                Stream.concat(volumes().stream().map(LocalVolume::node), alsoUsed.stream())
+                        .toList());
+    }
+
+    /**
+     * Selects among the Ready nodes that the classes allow. An agent gets only the data of another agent, and only if no trusted node
+     * accepts pods. Among equals, the node with the fewest volumes wins.
+     */
+    static Optional<String> select(
+            List<SiteNode> nodes, String previous, List<StorageClass> classes, List<String> used) {
+        boolean wasOnAgent = nodes.stream().anyMatch(node -> node.name().equals(previous) && !node.isTrusted());
+        return nodes.stream()
+                .filter(node -> node.isReady() && (node.isTrusted() || wasOnAgent))
+                .filter(node -> classes.stream().allMatch(each -> VolumeMatch.isInTopology(each, node.labels())))
                 .min(Comparator.comparing((SiteNode node) -> !node.acceptsPods())
+                        .thenComparing(node -> !node.isTrusted())
                         .thenComparingInt(node -> Collections.frequency(used, node.name()))
                         .thenComparing(SiteNode::name))
                 .map(SiteNode::name);
@@ -76,8 +108,7 @@ public final class SiteInventory {
 
     private static Claim claim(JsonNode claim) {
         JsonNode metadata = claim.path("metadata");
-        Map<String, String> labels = new TreeMap<>();
-        metadata.path("labels").forEachEntry((key, value) -> labels.put(key, value.asString("")));
+        Map<String, String> labels = labels(claim);
         boolean isEphemeral = metadata.path("ownerReferences")
                 .valueStream()
                 .anyMatch(owner -> owner.path("kind").asString("").equals("Pod")
@@ -109,7 +140,14 @@ public final class SiteInventory {
                         && node.at("/spec/taints")
                                 .valueStream()
                                 .noneMatch(taint ->
-                                        taint.path("effect").asString("").startsWith("No")));
+                                        taint.path("effect").asString("").startsWith("No")),
+                labels(node));
+    }
+
+    private static Map<String, String> labels(JsonNode object) {
+        Map<String, String> labels = new TreeMap<>();
+        object.at("/metadata/labels").forEachEntry((key, value) -> labels.put(key, value.asString("")));
+        return labels;
     }
 
     private static <T> List<T> list(Callable<List<T>> source) throws IOException {

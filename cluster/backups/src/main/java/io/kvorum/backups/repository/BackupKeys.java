@@ -1,13 +1,8 @@
 package io.kvorum.backups.repository;
 
 import io.kvorum.model.Sha256;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.stream.IntStream;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The secrets that open a target.
@@ -46,13 +41,7 @@ public record BackupKeys(String token, String key) {
     }
 
     private String derive(String purpose) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
-            return HexFormat.of().formatHex(mac.doFinal(purpose.getBytes(StandardCharsets.UTF_8)));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java runtime has HMAC-SHA256", e);
-        }
+        return Sha256.hmacHex(key, purpose);
     }
 
     @Override

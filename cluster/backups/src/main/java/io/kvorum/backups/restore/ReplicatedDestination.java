@@ -67,7 +67,9 @@ record ReplicatedDestination(ClusterApi api, LocalVolume volume) {
     }
 
     private static boolean hasData(Copy copy, ReplicatedVolume existing, SiteInventory site) throws IOException {
-        return site.isReady(copy.node()) && existing.report(copy.id()).activity() != CopyReport.Activity.MISSING;
+        return !copy.revoked()
+                && site.isReady(copy.node())
+                && existing.report(copy.id()).activity() != CopyReport.Activity.MISSING;
     }
 
     private String path() {

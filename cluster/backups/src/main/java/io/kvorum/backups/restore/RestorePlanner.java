@@ -125,7 +125,7 @@ public final class RestorePlanner {
         if (site.isReady(wanted)) {
             return wanted;
         }
-        return site.leastUsedNode(List.of())
+        return site.nodeFor(List.of(volume), List.of())
                 .filter(_ -> order.toNode().isEmpty() && !order.node().isEmpty())
                 .orElseThrow(() ->
                         new BackupFailed("node %s is not Ready; select another with --to-node".formatted(wanted)));

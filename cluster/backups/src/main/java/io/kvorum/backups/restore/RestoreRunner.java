@@ -136,7 +136,7 @@ final class RestoreRunner {
             try {
                 objects.place(
                         request.destination(),
-                        parts.site().node(node).orElse(new SiteInventory.SiteNode(node, node, false, false)));
+                        parts.site().node(node).orElse(new SiteInventory.SiteNode(node, node, false, false, Map.of())));
                 if (request.options().createsClaim()) {
                     objects.createClaim(request.destination());
                 }

@@ -1,5 +1,6 @@
 package io.kvorum.backups.restore;
 
+import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.backups.repository.CatalogueSource;
@@ -17,7 +18,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Runs new restores, and continues those in the {@link RestoreQueue}. Thread-safe. */
 public final class Restores implements AutoCloseable {
@@ -102,15 +105,18 @@ public final class Restores implements AutoCloseable {
     /** Volumes that were on one node stay together, because a pod may use several. */
     private void selectNodes() throws IOException {
         Map<String, String> selected = new HashMap<>();
-        for (String previous : parts.queue().read().waiting().stream()
+        Map<String, List<LocalVolume>> byNode = parts.queue().read().waiting().stream()
                 .filter(each -> each.node().isEmpty())
-                .map(each -> each.destination().node())
-                .distinct()
-                .toList()) {
+                .map(RestoreRequest::destination)
+                .collect(Collectors.groupingBy(LocalVolume::node, TreeMap::new, Collectors.toList()));
+        for (Map.Entry<String, List<LocalVolume>> group : byNode.entrySet()) {
+            String previous = group.getKey();
             if (parts.site().isReady(previous)) {
                 selected.put(previous, previous);
             } else if (System.nanoTime() - startNanos > NODE_WAIT.toNanos()) {
-                parts.site().leastUsedNode(selected.values()).ifPresent(node -> selected.put(previous, node));
+                parts.site()
+                        .nodeFor(group.getValue(), selected.values())
+                        .ifPresent(node -> selected.put(previous, node));
             }
         }
         parts.queue()
