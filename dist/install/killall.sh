@@ -86,6 +86,7 @@ for table in kvorum-services kvorum-policies kvorum-pods kvorum-startup; do
   nft delete table ip "$table" 2>/dev/null
   nft delete table ip6 "$table" 2>/dev/null
 done
+nft list tables inet 2>/dev/null | grep -o 'kvorum-drbd-[0-9]*$' | while read -r table; do nft delete table inet "$table"; done
 
 # iptables has two backends, and the plain command uses only one of them.
 filters() {

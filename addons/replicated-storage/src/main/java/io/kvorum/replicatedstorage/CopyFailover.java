@@ -148,8 +148,8 @@ final class CopyFailover {
 
     private Optional<Copy> replacement(ReplicatedVolume volume, ClassSettings settings, List<Pod> pods) {
         VolumeRecord record = volume.record();
-        Optional<Copy> peer =
-                record.peer().filter(copy -> volume.report(copy.id()).activity() != Activity.MISSING);
+        Optional<Copy> peer = record.peer()
+                .filter(copy -> !copy.revoked() && volume.report(copy.id()).activity() != Activity.MISSING);
         if (peer.isPresent() && !isLost(peer.get(), volume, settings)) {
             return Optional.empty();
         }

@@ -40,7 +40,7 @@ record NodePublisher(StorageContext context, Informer<CSIStorageCapacity> capaci
                 .forEach(volume -> volume.record()
                         .allCopies()
                         .forEach(copy -> states.computeIfAbsent(copy.node(), _ -> new TreeSet<>())
-                                .add(copy.id() + volume.record().epoch() + volume.spec())));
+                                .add(copy.id() + volume.record() + volume.spec())));
         for (Node node : context.nodes().all()) {
             String state = String.valueOf(states.get(node.getMetadata().getName()));
             annotate(

@@ -153,6 +153,7 @@ final class SpecReconciler {
                 && volume.record()
                         .allCopies()
                         .allMatch(copy -> copy.state() == Copy.State.DELETED
+                                || copy.revoked()
                                 || context.node(copy.node()).isEmpty());
         boolean isHeld = object.hasFinalizer(ReplicatedVolume.PROVISIONER);
         var metadata = new PersistentVolumeBuilder(object).editMetadata();

@@ -31,6 +31,9 @@ import io.kvorum.supervisor.JoinTokens;
 import io.kvorum.supervisor.ServingNames;
 import io.kvorum.supervisor.Supervisor;
 import io.kvorum.supervisor.SupervisorParts;
+import io.kvorum.volumes.History;
+import io.kvorum.volumes.VolumeService;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -50,6 +53,7 @@ final class RevocationServer implements AutoCloseable {
     final NodeRevocations revocations;
     final RevokedNodes revoked;
     final URI url;
+    final VolumeService volumes;
     private final ShutdownStack parts = new ShutdownStack();
 
     RevocationServer(Path directory) throws IOException, InterruptedException {
@@ -84,6 +88,12 @@ final class RevocationServer implements AutoCloseable {
         ApiServer api = plane.startApi(store, membership, KubeletTunnels.none(), ValueEncryption.none(), () -> false);
         cluster = new ClusterApi(api, certificates.supervisor());
         revoked = api.revokedNodes();
+        volumes = new VolumeService(
+                cluster,
+                api::summaries,
+                () -> new History(0, store.status().revision().value()),
+                new PrometheusRegistry(),
+                clock);
         revocations = parts.started(
                 "revocations",
                 new NodeRevocations(
@@ -92,6 +102,7 @@ final class RevocationServer implements AutoCloseable {
                         cluster,
                         api.revokedNodes(),
                         api::secretsReadableBy,
+                        volumes,
                         () -> Trust.forLocalAdmin(directory.resolve("tls"))));
         var supervisor = new Supervisor(
                 new SupervisorParts(

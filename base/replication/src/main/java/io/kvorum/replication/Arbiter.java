@@ -9,13 +9,18 @@ import org.jspecify.annotations.Nullable;
 public interface Arbiter {
     String PATH = "/v1-k3s/volume-copies";
 
-    /** A copy's request. Without a transition, stored record or report, it only reads the volume. */
+    /**
+     * A copy's request. Without a transition, stored record or report, it only reads the volume.
+     *
+     * @param signature the one that came with the stored record; null from release 1.0
+     */
     record Request(
             String volume,
             String copy,
             long epoch,
             @Nullable Transition transition,
             @Nullable VolumeRecord stored,
+            @Nullable Signature signature,
             @Nullable CopyReport report) {
         public Request {
             Objects.requireNonNull(copy);
@@ -26,12 +31,25 @@ public interface Arbiter {
     }
 
     /**
+     * Proves that the arbiter has given a record to a copy.
+     *
+     * @param sizeBytes the largest size that the controller has requested
+     */
+    record Signature(long sizeBytes, String value) {}
+
+    /**
      * The state after a request.
      *
      * @param volume null if it does not exist, or does not have this copy on the caller's node
      * @param secret authenticates the two copies to each other
      */
-    record Response(boolean accepted, @Nullable ReplicatedVolume volume, String secret) {
+    record Response(
+            boolean accepted,
+            @Nullable ReplicatedVolume volume,
+            String secret,
+            @Nullable Signature signature) {
+        public static final Response NONE = new Response(false, null, "", null);
+
         @Override
         public String toString() {
             return "Response[accepted=%s]".formatted(accepted);

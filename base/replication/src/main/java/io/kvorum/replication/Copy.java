@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
@@ -9,8 +10,14 @@ import java.util.regex.Pattern;
  *
  * @param id random, so that a reinstalled node is never taken for the one that had the data
  * @param initial true for the two copies with which a volume is created, until both are current
+ * @param revoked true if its host has lost the node name, so that neither that host nor the next one can use the copy
  */
-public record Copy(String id, String node, State state, boolean initial) {
+public record Copy(
+        String id,
+        String node,
+        State state,
+        boolean initial,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean revoked) {
     private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
     private static final Pattern NODE = Pattern.compile("[a-z0-9][-a-z0-9.]{0,252}");
 
@@ -36,6 +43,10 @@ public record Copy(String id, String node, State state, boolean initial) {
         }
     }
 
+    public Copy(String id, String node, State state, boolean initial) {
+        this(id, node, state, initial, false);
+    }
+
     public static Copy on(String node, boolean initial, RandomGenerator random) {
         return new Copy("%016x".formatted(random.nextLong()), node, State.NEW, initial);
     }
@@ -44,12 +55,21 @@ public record Copy(String id, String node, State state, boolean initial) {
         return state == State.CURRENT;
     }
 
+    /** Returns true if the host that now has this node name can use the copy. */
+    public boolean isOn(String name) {
+        return node.equals(name) && !revoked;
+    }
+
     public boolean mayBeConnected() {
         return state == State.JOINING || isCurrent();
     }
 
     Copy in(State next) {
-        return new Copy(id, node, next, initial);
+        return new Copy(id, node, next, initial, revoked);
+    }
+
+    Copy asRevoked() {
+        return new Copy(id, node, state, initial, true);
     }
 
     Copy current() {

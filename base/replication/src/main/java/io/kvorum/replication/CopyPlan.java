@@ -64,8 +64,7 @@ public record CopyPlan(VolumeRecord record, VolumeSpec spec, Copy self, Set<Fact
     /** Returns true if the volume's pods wait on the peer's node, and the peer can become the owner. */
     public boolean isMoving() {
         return record.peer()
-                .filter(peer ->
-                        peer.isCurrent() && peer.node().equals(spec.placement().podNode()))
+                .filter(peer -> peer.isCurrent() && peer.isOn(spec.placement().podNode()))
                 .isPresent();
     }
 
@@ -81,16 +80,25 @@ public record CopyPlan(VolumeRecord record, VolumeSpec spec, Copy self, Set<Fact
 
     private CopyStep asPeer(DeviceState device) {
         if (self.isCurrent() && device.disk() == Disk.UP_TO_DATE) {
-            if (isMoving() && device.isSynchronized() && !device.peerPrimary()) {
+            if (isMoving()
+                    && device.isSynchronized()
+                    && !device.peerPrimary()
+                    && !record.owner().revoked()) {
                 return CopyStep.of(Transition.ACQUIRE);
             }
             if ((!device.isConnected() && has(Fact.OWNER_TIMED_OUT))
+                    || record.owner().revoked()
                     || record.owner().node().equals(spec.placement().lostNode())) {
                 // A link that returns would unfreeze the previous owner.
                 return device.link() == Link.STANDALONE
                         ? CopyStep.of(Transition.TAKE_OVER)
                         : new CopyStep(Transition.CONFIRM, Action.DISCONNECT);
             }
+        }
+        if (record.owner().revoked()) {
+            return device.link() == Link.STANDALONE
+                    ? CopyStep.WAIT
+                    : new CopyStep(Transition.CONFIRM, Action.DISCONNECT);
         }
         if (device.link() == Link.STANDALONE) {
             return new CopyStep(Transition.CONFIRM, Action.CONNECT);
@@ -145,9 +153,13 @@ public record CopyPlan(VolumeRecord record, VolumeSpec spec, Copy self, Set<Fact
 
     private CopyStep forLink(DeviceState device) {
         boolean isReplacing = spec.replacementFor(record).isPresent();
+        boolean isRevoked = record.peer().filter(Copy::revoked).isPresent();
         if (device.link() != Link.STANDALONE) {
-            if (isReplacing || record.isOwnerAlone() || (!device.isConnected() && has(Fact.CONNECT_TIMED_OUT))) {
-                return new CopyStep(Transition.EXCLUDE, Action.RESUME);
+            if (isReplacing
+                    || isRevoked
+                    || record.isOwnerAlone()
+                    || (!device.isConnected() && has(Fact.CONNECT_TIMED_OUT))) {
+                return new CopyStep(Transition.EXCLUDE, device.isConnected() ? Action.CLOSE_LINK : Action.RESUME);
             }
             return isPeerIn(State.JOINING) && device.isSynchronized() && !has(Fact.PEER_UNCONFIRMED)
                     ? CopyStep.of(Transition.INCLUDE)
@@ -159,7 +171,7 @@ public record CopyPlan(VolumeRecord record, VolumeSpec spec, Copy self, Set<Fact
         if (isReplacing) {
             return CopyStep.of(Transition.REPLACE);
         }
-        return isPeerIn(State.WAITING) ? new CopyStep(Transition.INVITE, Action.CONNECT) : CopyStep.WAIT;
+        return isPeerIn(State.WAITING) && !isRevoked ? new CopyStep(Transition.INVITE, Action.CONNECT) : CopyStep.WAIT;
     }
 
     private boolean isPeerIn(State state) {

@@ -72,10 +72,10 @@ public record ReplicatedVolume(String name, VolumeRecord record, VolumeSpec spec
 
     /** Returns true if a pod on this node can get the volume. */
     public boolean isAvailableOn(String node) {
-        return record.owner().node().equals(node)
+        return record.owner().isOn(node)
                 || (!awaitsData
                         && record.peer()
-                                .filter(peer -> peer.isCurrent() && peer.node().equals(node))
+                                .filter(peer -> peer.isCurrent() && peer.isOn(node))
                                 .isPresent());
     }
 

@@ -86,8 +86,12 @@ public record VolumeRecord(
         return switch (transition) {
             case CONFIRM -> Optional.of(next(copies));
             case RESIGN -> Optional.of(with(owner().in(State.CURRENT)));
-            case INVITE -> peerIn(State.WAITING).map(peer -> with(peer.in(State.JOINING)));
-            case INCLUDE -> peerIn(State.JOINING).map(peer -> next(List.of(owner().current(), peer.current())));
+            case INVITE ->
+                peerIn(State.WAITING).filter(peer -> !peer.revoked()).map(peer -> with(peer.in(State.JOINING)));
+            case INCLUDE ->
+                peerIn(State.JOINING)
+                        .filter(peer -> !peer.revoked())
+                        .map(peer -> next(List.of(owner().current(), peer.current())));
             case EXCLUDE ->
                 Optional.of(peer().map(peer -> with(peer.excluded())).orElse(next(copies)));
             case DISMISS -> peerIn(State.JOINING).map(peer -> with(peer.in(State.STALE)));
@@ -147,10 +151,23 @@ public record VolumeRecord(
     private VolumeRecord adopt(VolumeRecord stored) {
         List<Copy> adopted = stored.copies.stream()
                 .map(copy -> copy.state() == State.NEW && !copies.contains(copy) ? copy.in(State.STALE) : copy)
+                .map(copy -> copy(copy.id()).filter(Copy::revoked).isPresent() ? copy.asRevoked() : copy)
                 .toList();
         return new VolumeRecord(stored.epoch, copies, retired, formatted || stored.formatted, List.of())
                 .retiringOthers(adopted, 0)
                 .restored();
+    }
+
+    /** Takes the copies on a node from its host. The epoch stays, because a restored record must not overtake a later one. */
+    public VolumeRecord revoking(String node) {
+        return new VolumeRecord(
+                epoch,
+                copies.stream()
+                        .map(copy -> copy.node().equals(node) ? copy.asRevoked() : copy)
+                        .toList(),
+                retired.stream().filter(copy -> !copy.node().equals(node)).toList(),
+                formatted,
+                unconfirmed);
     }
 
     /** Makes a copy the only one, on an administrator's command. The writes that it lacks are lost. */
@@ -162,7 +179,8 @@ public record VolumeRecord(
 
     private VolumeRecord retiringOthers(List<Copy> kept, long epochs) {
         List<Copy> others = Stream.concat(retired.stream(), copies.stream())
-                .filter(copy -> kept.stream().noneMatch(each -> each.id().equals(copy.id())))
+                .filter(copy -> !copy.revoked()
+                        && kept.stream().noneMatch(each -> each.id().equals(copy.id())))
                 .map(copy -> copy.in(State.STALE))
                 .toList();
         return new VolumeRecord(epoch + epochs, kept, others, formatted, List.of());

@@ -32,4 +32,42 @@ class CopyPlanTest {
     void anOwnerWhoseDiskHasFailedDoesNotWaitForThatReport() {
         assertThat(next(Disk.FAILED, Fact.PEER_UNCONFIRMED)).isEqualTo(CopyStep.of(Transition.INCLUDE));
     }
+
+    @Test
+    void theOwnerClosesItsLinkToARevokedPeerByAgreementAndDoesNotInviteItAgain() {
+        assertThat(withRevoked(
+                        "b",
+                        Copy.State.CURRENT,
+                        0,
+                        new DeviceState(Link.CONNECTED, true, false, Disk.UP_TO_DATE, Disk.UP_TO_DATE, false)))
+                .isEqualTo(new CopyStep(Transition.EXCLUDE, CopyStep.Action.CLOSE_LINK));
+        assertThat(withRevoked(
+                        "b",
+                        Copy.State.WAITING,
+                        0,
+                        new DeviceState(Link.STANDALONE, true, false, Disk.UP_TO_DATE, Disk.OUTDATED, false)))
+                .isEqualTo(CopyStep.WAIT);
+    }
+
+    @Test
+    void onlyACurrentPeerTakesOverFromARevokedOwnerButEveryOneDisconnects() {
+        var connected = new DeviceState(Link.CONNECTED, false, true, Disk.UP_TO_DATE, Disk.UP_TO_DATE, false);
+        var alone = new DeviceState(Link.STANDALONE, false, false, Disk.UP_TO_DATE, Disk.UNKNOWN, false);
+
+        assertThat(List.of(Copy.State.CURRENT, Copy.State.JOINING))
+                .allMatch(state -> withRevoked("a", state, 1, connected).action() == CopyStep.Action.DISCONNECT);
+        assertThat(withRevoked("a", Copy.State.CURRENT, 1, alone)).isEqualTo(CopyStep.of(Transition.TAKE_OVER));
+        assertThat(withRevoked("a", Copy.State.JOINING, 1, alone)).isEqualTo(CopyStep.WAIT);
+    }
+
+    private static CopyStep withRevoked(String node, Copy.State peer, int self, DeviceState device) {
+        VolumeRecord record =
+                new VolumeRecord(5, List.of(OWNER, JOINING.in(peer)), List.of(), true, List.of()).revoking(node);
+        return new CopyPlan(
+                        record,
+                        Simulation.spec("", ""),
+                        record.copies().get(self),
+                        EnumSet.of(Fact.HAS_STORAGE, Fact.MOUNTED))
+                .next(device);
+    }
 }

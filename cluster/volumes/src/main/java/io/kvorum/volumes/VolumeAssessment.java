@@ -77,8 +77,7 @@ record VolumeAssessment(ReplicatedVolume volume, String claim, Function<String, 
                     .collect(Collectors.joining(
                             " and ", "its record was restored, and awaits the confirmation of ", "")));
         }
-        if (volume.ownerReport().isMounted()
-                && nodeProblems.apply(record.owner().node()).isEmpty()) {
+        if (volume.ownerReport().isMounted() && hostProblem(record.owner()).isEmpty()) {
             return Optional.empty();
         }
         return problemOf(record.owner())
@@ -111,22 +110,26 @@ record VolumeAssessment(ReplicatedVolume volume, String claim, Function<String, 
     private Optional<String> problemOf(Copy copy) {
         CopyReport report = volume.report(copy.id());
         return Stream.of(
-                        nodeProblems.apply(copy.node()),
+                        hostProblem(copy),
                         report.activity() == Activity.MISSING ? "its data is missing" : report.problem())
                 .filter(text -> !text.isEmpty())
                 .findFirst()
                 .map(text -> copy.node() + ": " + text);
     }
 
+    private String hostProblem(Copy copy) {
+        return copy.revoked() ? "the host with the copy was revoked or replaced" : nodeProblems.apply(copy.node());
+    }
+
     private VolumeStatus.CopyStatus summary(Copy copy) {
         CopyReport report = volume.report(copy.id());
-        boolean isOnline = nodeProblems.apply(copy.node()).isEmpty();
+        boolean isOnline = hostProblem(copy).isEmpty();
         boolean isOwner = copy.equals(volume.record().owner());
         // A previous owner that is down has not replaced its last report.
         String activity = !isOnline || (report.isMounted() && !isOwner)
                 ? "unknown"
                 : report.activity().name().toLowerCase(Locale.ROOT);
         return new VolumeStatus.CopyStatus(
-                copy.node(), isOwner, copy.isCurrent(), activity, isOnline ? report.percent() : 0);
+                copy.node(), isOwner, copy.isCurrent() && !copy.revoked(), activity, isOnline ? report.percent() : 0);
     }
 }

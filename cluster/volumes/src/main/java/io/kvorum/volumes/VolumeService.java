@@ -2,11 +2,13 @@ package io.kvorum.volumes;
 
 import io.kvorum.http.Exchange;
 import io.kvorum.replication.Arbiter;
+import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.replication.ReplicationJson;
 import io.kvorum.status.StatusJson;
 import io.kvorum.status.StatusSource;
 import io.kvorum.status.workload.ObjectSource;
 import io.kvorum.supervisor.ClusterApi;
+import io.kvorum.supervisor.NodeCopies;
 import io.kvorum.supervisor.RequestRejected;
 import io.kvorum.supervisor.Route;
 import io.kvorum.supervisor.ServerComponent;
@@ -22,7 +24,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** A server's routes for replicated volumes: the arbiter for nodes, and the operations of {@code k3s volume}. It has no task. Thread-safe. */
-public final class VolumeService implements ServerComponent {
+public final class VolumeService implements ServerComponent, NodeCopies {
     public static final String PATH = "/v1-k3s/volumes";
     private static final int MAX_REQUEST_BYTES = 16 << 10;
 
@@ -43,8 +45,36 @@ public final class VolumeService implements ServerComponent {
         health.export(metrics);
     }
 
+    /** Returns the arbiter for this server's own node. */
     public Arbiter arbiterFor(String node) {
-        return new DatastoreArbiter(store, node);
+        var arbiter = new DatastoreArbiter(store, node);
+        return new Arbiter() {
+            @Override
+            public Arbiter.Listing list() throws IOException {
+                return arbiter.list();
+            }
+
+            @Override
+            public Arbiter.Response send(Arbiter.Request request) throws IOException {
+                try {
+                    return arbiter.send(request);
+                } catch (RequestRejected rejection) {
+                    throw new IOException(rejection.getMessage(), rejection);
+                }
+            }
+        };
+    }
+
+    @Override
+    public boolean hasCopiesOn(String node) throws IOException {
+        return !new DatastoreArbiter(store, node).list().volumes().isEmpty();
+    }
+
+    @Override
+    public void revokeCopiesOn(String node) throws IOException {
+        for (ReplicatedVolume listed : new DatastoreArbiter(store, node).list().volumes()) {
+            store.change(listed.name(), volume -> volume.with(volume.record().revoking(node)));
+        }
     }
 
     public StatusSource statusSource() {
@@ -71,7 +101,7 @@ public final class VolumeService implements ServerComponent {
     }
 
     private void serveNode(SupervisorCaller caller, Exchange exchange) throws IOException {
-        Arbiter arbiter = arbiterFor(Objects.requireNonNull(caller.nodeName()));
+        Arbiter arbiter = new DatastoreArbiter(store, Objects.requireNonNull(caller.nodeName()));
         if (exchange.method().equals("GET")) {
             respond(exchange, arbiter.list());
             return;

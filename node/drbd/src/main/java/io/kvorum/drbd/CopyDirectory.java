@@ -4,6 +4,7 @@ import io.kvorum.files.AtomicFile;
 import io.kvorum.files.ChecksummedFile;
 import io.kvorum.files.Directories;
 import io.kvorum.model.Sha256;
+import io.kvorum.replication.Arbiter;
 import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.replication.ReplicationJson;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +22,9 @@ import org.slf4j.LoggerFactory;
 record CopyDirectory(Path root, String volume, String id) {
     private static final Logger LOG = LoggerFactory.getLogger(CopyDirectory.class);
     private static final Pattern NAME = Pattern.compile("(.+)_([0-9a-f]{16})");
+
+    /** A further field of the stored volume, which release 1.0 ignores. */
+    private record Signed(Arbiter.@Nullable Signature signature) {}
 
     static List<CopyDirectory> in(Path root) throws IOException {
         return Files.notExists(root)
@@ -44,14 +49,20 @@ record CopyDirectory(Path root, String volume, String id) {
         return ChecksummedFile.read(file()).flatMap(text -> ReplicationJson.read(text, ReplicatedVolume.class));
     }
 
+    Optional<Arbiter.Signature> loadSignature() {
+        return ChecksummedFile.read(file())
+                .flatMap(text -> ReplicationJson.read(text, Signed.class))
+                .map(Signed::signature);
+    }
+
     /** A full disk must not keep a volume frozen. Without the file, only the recovery from a restored datastore needs an administrator. */
-    boolean save(ReplicatedVolume state, boolean isRetry) {
+    boolean save(ReplicatedVolume state, Arbiter.@Nullable Signature signature, boolean isRetry) {
         try {
             if (Files.notExists(path())) {
                 Directories.createPrivate(path());
                 Directories.sync(root);
             }
-            ChecksummedFile.write(file(), ReplicationJson.write(state));
+            ChecksummedFile.write(file(), ReplicationJson.writeMerged(state, new Signed(signature)));
             return true;
         } catch (IOException | UncheckedIOException failure) {
             try {

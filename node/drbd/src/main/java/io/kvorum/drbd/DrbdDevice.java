@@ -148,10 +148,20 @@ final class DrbdDevice {
         return Files.readString(runtime.resolve("link")).equals(link.description());
     }
 
+    /** Disconnects without the peer's agreement. */
     void disconnect() throws IOException {
-        if (status().filter(status -> status.state().link() != DeviceState.Link.STANDALONE)
-                .isPresent()) {
-            List<String> link = Files.readAllLines(runtime.resolve("link"));
+        Optional<DeviceState> state =
+                status().map(DeviceStatus::state).filter(now -> now.link() != DeviceState.Link.STANDALONE);
+        if (state.isEmpty()) {
+            return;
+        }
+        List<String> link = Files.readAllLines(runtime.resolve("link"));
+        try (var silence = new LinkSilence(minor)) {
+            if (state.get().isConnected()
+                    && (state.get().primary() || state.get().peerPrimary())) {
+                silence.keepWhile(
+                        () -> status().filter(now -> now.state().isConnected()).isPresent());
+            }
             programs.drbdsetup("disconnect", link.get(0), link.get(1), "--force");
         }
     }

@@ -4,6 +4,7 @@ import io.kvorum.model.linux.Libc;
 import io.kvorum.process.Command;
 import io.kvorum.process.CommandFailed;
 import java.time.Duration;
+import java.time.InstantSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +17,7 @@ final class HangRecovery {
     private final DrbdHost host;
     private final String volume;
     private final DrbdDevice device;
+    private final RebootHistory history;
     private final HungRequest request = new HungRequest(System::nanoTime);
     private boolean hasFailed;
 
@@ -23,6 +25,7 @@ final class HangRecovery {
         this.host = host;
         this.volume = volume;
         this.device = device;
+        this.history = new RebootHistory(host.directory().resolve("reboots"), InstantSource.system());
     }
 
     HungRequest request() {
@@ -40,12 +43,13 @@ final class HangRecovery {
 
     /** Returns only if the reboot fails. A shutdown would wait for the processes that cannot exit, so there is none. */
     void reboot() {
+        hasFailed = true;
+        history.record();
         LOG.atError()
                 .addKeyValue("volume", volume)
                 .log("rebooting this host, because a request hangs in the kernel's DRBD");
         syncFileSystems();
         int errno = Libc.REBOOT.call(RB_AUTOBOOT).errno();
-        hasFailed = true;
         LOG.atError()
                 .addKeyValue("volume", volume)
                 .addKeyValue("reason", "errno " + errno)
@@ -54,7 +58,7 @@ final class HangRecovery {
 
     /** The known cause of a hung request is a lost link. After any other, such as a failed disk, the host may not boot. */
     private boolean mayReboot() {
-        return !hasFailed && device.hasLostLink() && host.allowsReboot();
+        return !hasFailed && device.hasLostLink() && host.allowsReboot() && history.allowsReboot();
     }
 
     /** The kernel starts to write all file systems before it waits for the one that hangs. */

@@ -114,7 +114,7 @@ public final class NodeVolumes implements AutoCloseable {
         for (ReplicatedVolume volume : host.arbiter().list().volumes()) {
             volume.record()
                     .allCopies()
-                    .filter(copy -> copy.node().equals(host.node()) && copy.state() != Copy.State.DELETED)
+                    .filter(copy -> copy.isOn(host.node()) && copy.state() != Copy.State.DELETED)
                     .forEach(copy -> listed.put(new CopyDirectory(host.directory(), volume.name(), copy.id()), volume));
         }
         long created = listed.entrySet().stream()

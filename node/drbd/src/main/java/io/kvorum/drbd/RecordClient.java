@@ -14,14 +14,16 @@ import org.jspecify.annotations.Nullable;
 final class RecordClient {
     private final Arbiter arbiter;
     private final CopyDirectory copy;
-    private Arbiter.Response last = new Arbiter.Response(false, null, "");
+    private Arbiter.Response last = Arbiter.Response.NONE;
     private @Nullable ReplicatedVolume stored;
+    private Arbiter.@Nullable Signature signature;
     private boolean isSaved = true;
 
     RecordClient(Arbiter arbiter, CopyDirectory copy) {
         this.arbiter = arbiter;
         this.copy = copy;
         this.stored = copy.load().orElse(null);
+        this.signature = copy.loadSignature().orElse(null);
     }
 
     /** Returns the arbiter's last response; empty if no volume has this copy. */
@@ -53,7 +55,13 @@ final class RecordClient {
     private boolean send(@Nullable Transition transition, @Nullable CopyReport report) throws IOException {
         long epoch = volume().map(volume -> volume.record().epoch()).orElse(0L);
         last = arbiter.send(new Arbiter.Request(
-                copy.volume(), copy.id(), epoch, transition, stored == null ? null : stored.record(), report));
+                copy.volume(),
+                copy.id(),
+                epoch,
+                transition,
+                stored == null ? null : stored.record(),
+                signature,
+                report));
         ReplicatedVolume volume = last.volume();
         if (volume != null
                 && !volume.record().isRecovering()
@@ -62,9 +70,13 @@ final class RecordClient {
                         .copy(copy.id())
                         .filter(own -> own.state() == Copy.State.NEW || Files.exists(copy.path()))
                         .isPresent()
-                && (!isSaved || stored == null || !stored.record().equals(volume.record()))) {
+                && (!isSaved
+                        || stored == null
+                        || !stored.record().equals(volume.record())
+                        || (last.signature() != null && !last.signature().equals(signature)))) {
+            signature = last.signature();
             stored = volume;
-            isSaved = copy.save(volume, !isSaved);
+            isSaved = copy.save(volume, signature, !isSaved);
         }
         return last.accepted();
     }

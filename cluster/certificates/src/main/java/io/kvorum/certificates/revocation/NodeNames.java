@@ -156,9 +156,7 @@ public final class NodeNames implements NameHolders {
                                 .asString("")
                                 .isEmpty())
                         .isPresent()
-                || revoker.metadata("/api/v1/persistentvolumes").stream()
-                        .map(volume -> volume.path("annotations").path("local.path.provisioner/selected-node"))
-                        .anyMatch(selected -> selected.asString("").equals(node));
+                || revoker.hasVolumes(node);
     }
 
     private static ObjectNode holder(String hash, boolean isServer) {

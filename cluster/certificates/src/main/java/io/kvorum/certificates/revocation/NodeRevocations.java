@@ -16,6 +16,7 @@ import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchStream;
 import io.kvorum.supervisor.ClusterApi;
+import io.kvorum.supervisor.NodeCopies;
 import io.kvorum.supervisor.NodeIdentities;
 import io.kvorum.supervisor.RequestRejected;
 import io.kvorum.supervisor.Route;
@@ -75,13 +76,15 @@ public final class NodeRevocations implements ServerComponent {
             ClusterApi cluster,
             RevokedNodes revoked,
             Function<String, SortedMap<String, String>> readableSecrets,
+            NodeCopies copies,
             Supplier<SSLContext> tls) {
         this.store = store;
         this.records = new RevocationStore(store);
         this.membership = membership;
         this.revoked = revoked;
         this.filter = new RevocationFilter(revoked);
-        this.revoker = new NodeRevoker(records.documents(), cluster, membership, readableSecrets, this::catchUp);
+        this.revoker =
+                new NodeRevoker(records.documents(), cluster, membership, readableSecrets, copies, this::catchUp);
         this.names = new NodeNames(store, cluster, revoker, revoked, this::enforceEverywhere);
         this.tls = tls;
         load(store.status().revision());

@@ -3,6 +3,7 @@ package io.kvorum.certificates.revocation;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.supervisor.ClusterApi;
+import io.kvorum.supervisor.NodeCopies;
 import io.kvorum.supervisor.NodePasswords;
 import io.kvorum.supervisor.RequestRejected;
 import java.io.IOException;
@@ -32,6 +33,7 @@ final class NodeRevoker {
     private final ClusterMembership membership;
     private final Function<String, SortedMap<String, String>> readableSecrets;
     private final Runnable enforce;
+    private final NodeCopies copies;
 
     /** @param enforce returns when this server enforces the stored revocations */
     NodeRevoker(
@@ -39,7 +41,9 @@ final class NodeRevoker {
             ClusterApi cluster,
             ClusterMembership membership,
             Function<String, SortedMap<String, String>> readableSecrets,
+            NodeCopies copies,
             Runnable enforce) {
+        this.copies = copies;
         this.records = records;
         this.cluster = cluster;
         this.passwords = new NodePasswords(cluster);
@@ -80,7 +84,7 @@ final class NodeRevoker {
     }
 
     /**
-     * Ends the access of the host that has had the name, and deletes its Node, password and pods.
+     * Ends the access of the host that has had the name, and deletes its Node, password and pods. It loses its copies of replicated volumes.
      *
      * @param enforceEverywhere returns when all reachable servers enforce the stored revocations
      */
@@ -108,6 +112,13 @@ final class NodeRevoker {
 
     boolean isServer(String node) throws IOException {
         return membership.hasServer(node) || passwords.isServer(node);
+    }
+
+    boolean hasVolumes(String node) throws IOException {
+        return copies.hasCopiesOn(node)
+                || metadata("/api/v1/persistentvolumes").stream()
+                        .map(volume -> volume.path("annotations").path("local.path.provisioner/selected-node"))
+                        .anyMatch(selected -> selected.asString("").equals(node));
     }
 
     private boolean isKnown(String node) throws IOException {
@@ -147,6 +158,7 @@ final class NodeRevoker {
         cluster.delete(NODES + node);
         cluster.patch(NODES + node, withoutFinalizers);
         passwords.delete(node);
+        copies.revokeCopiesOn(node);
         for (JsonNode pod : pods) {
             cluster.delete("/api/v1/namespaces/%s/pods/%s?gracePeriodSeconds=0"
                     .formatted(
@@ -169,7 +181,7 @@ final class NodeRevoker {
         return metadata("/api/v1/pods?fieldSelector=spec.nodeName%3D" + node);
     }
 
-    List<JsonNode> metadata(String collection) throws IOException {
+    private List<JsonNode> metadata(String collection) throws IOException {
         return cluster.find(collection).stream()
                 .flatMap(list -> list.path("items").valueStream())
                 .map(item -> item.path("metadata"))
