@@ -47,7 +47,7 @@ final class AgentCommand implements Callable<Integer> {
         Settings settings = NodeSettings.read(OptionTable.agent(), arguments);
         new NodeProcess(settings, AgentCommand.class).run(false, host -> {
             AgentConfig config = AgentConfigReader.read(settings, host);
-            return (tasks, stopRequest, _) -> Agent.start(config, tasks, stopRequest);
+            return (tasks, stopRequest, watch) -> Agent.start(config, tasks, stopRequest, watch::restart);
         });
         return 0;
     }

@@ -12,7 +12,7 @@ import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfigReader;
 import io.kvorum.server.config.ServerOptions;
 import io.kvorum.server.config.Settings;
-import io.kvorum.server.host.CopyCheck;
+import io.kvorum.server.host.HostRecord;
 import io.kvorum.server.host.LocalHost;
 import io.kvorum.server.store.ServerReset;
 import java.io.PrintWriter;
@@ -79,7 +79,7 @@ final class ServerCommand implements Callable<Integer> {
                 out.flush();
             }));
         }
-        CopyCheck.forgetMember(config.dataDir());
+        HostRecord.clear(config.dataDir());
         out.flush();
     }
 }

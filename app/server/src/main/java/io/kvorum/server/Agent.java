@@ -35,7 +35,8 @@ import io.kvorum.server.health.AgentChecks;
 import io.kvorum.server.health.BootCheck;
 import io.kvorum.server.health.NodeChecks;
 import io.kvorum.server.health.ProblemPublisher;
-import io.kvorum.server.host.CopyCheck;
+import io.kvorum.server.host.HostRecord;
+import io.kvorum.server.host.NodeInstance;
 import io.kvorum.server.node.AgentKubeconfigs;
 import io.kvorum.server.node.ControlPlaneAddresses;
 import io.kvorum.server.node.KubeletStartup;
@@ -60,6 +61,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,12 +97,14 @@ public final class Agent implements RunningNode {
      * Starts all components. Returns when the node runs pods, or after a timeout if no server responds; the node then keeps retrying.
      *
      * @param asked opens when the node must stop, which also cancels waiting for servers
+     * @param restart makes the process start another agent, for the given reason; must not block
      * @throws OperatorError if startup fails; nothing is left running
      */
-    public static Agent start(AgentConfig config, TaskRegistry taskRegistry, CountDownLatch asked) {
+    public static Agent start(
+            AgentConfig config, TaskRegistry taskRegistry, CountDownLatch asked, Consumer<String> restart) {
         var agent = new Agent(config, taskRegistry, asked);
         try {
-            agent.startParts();
+            agent.startParts(restart);
             return agent;
         } catch (BindFailed | JoinRejected | UncheckedIOException e) {
             agent.close();
@@ -115,15 +119,13 @@ public final class Agent implements RunningNode {
         }
     }
 
-    private void startParts() throws InterruptedException {
+    private void startParts(Consumer<String> restart) throws InterruptedException {
         parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
         Optional<ClusterSettings> last = NodeBootstrap.lastSettings(config.joiningNode());
         last.ifPresent(known -> config = config.forCluster(known.clusterCidrs()));
         JoiningNode node = config.joiningNode();
-        parts.started(
-                "copy check",
-                CopyCheck.ofAgent(config.dataDir(), node, KubeletStartup.KUBELET_PORT)
-                        .start(_ -> asked.countDown()));
+        var host = new HostRecord(config.dataDir(), config.node().address());
+        host.rejectKnownCopy(node.name());
         RuntimeNetwork lastNetwork = last.map(RuntimeStartup::network).orElse(RuntimeNetwork.DEFAULT);
         NodeRuntime begun = parts.started(
                 "container runtime", KubeletStartup.startRuntime(config.dataDir(), config.node(), lastNetwork));
@@ -151,15 +153,13 @@ public final class Agent implements RunningNode {
         AgentKubeconfigs.write(config.agentDirectory(), servers);
         logProgress("loaded the node's certificates and the cluster's settings");
 
-        Runnable onTimeout = balancer == null ? () -> {} : balancer::closeSilentConnections;
-        var clients = new KubeletStartup.Clients(
-                parts.started(
-                        "kubelet client", client("kubelet", servers, credentials, credentials.kubelet(), onTimeout)),
-                parts.started(
-                        "service proxy client",
-                        client("kube-proxy", servers, credentials, credentials.kubeProxy(), onTimeout)));
+        KubeletStartup.Clients clients = clients(servers, credentials, balancer);
+        NodeInstance instance =
+                parts.started("node instance", new NodeInstance(host, node.name(), clients.node(), restart));
+        instance.confirm(this::rejectStopped);
         Kubelet agent = parts.started(
                 "kubelet", KubeletStartup.start(setup(credentials, settings), clients, runtime, taskRegistry, clock));
+        agent.onOwnNode(instance::nodeChanged);
         parts.started(
                 "node shutdown", new NodeShutdown(agent, startVolumes(agent, clients.node(), servers, credentials)));
         parts.started(
@@ -184,6 +184,22 @@ public final class Agent implements RunningNode {
         parts.started("certificate renewal", new NodeCertificateRenewal(enrolment, credentials))
                 .start();
         awaitReady(agent);
+    }
+
+    private KubeletStartup.Clients clients(URI servers, NodeCredentials credentials, @Nullable LoadBalancer balancer) {
+        Runnable onTimeout = balancer == null ? () -> {} : balancer::closeSilentConnections;
+        return new KubeletStartup.Clients(
+                parts.started(
+                        "kubelet client", client("kubelet", servers, credentials, credentials.kubelet(), onTimeout)),
+                parts.started(
+                        "service proxy client",
+                        client("kube-proxy", servers, credentials, credentials.kubeProxy(), onTimeout)));
+    }
+
+    private void rejectStopped() {
+        if (asked.getCount() == 0) {
+            throw new OperatorError("received a stop request during startup");
+        }
     }
 
     private NodeVolumes startVolumes(

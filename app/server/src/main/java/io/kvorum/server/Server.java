@@ -1,5 +1,6 @@
 package io.kvorum.server;
 
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.apiserver.ApiServer;
 import io.kvorum.apiserver.proxy.KubeletTunnels;
@@ -45,7 +46,8 @@ import io.kvorum.server.health.HealthComponents;
 import io.kvorum.server.health.NodeChecks;
 import io.kvorum.server.health.ServerContext;
 import io.kvorum.server.host.C2CompilerPriority;
-import io.kvorum.server.host.CopyCheck;
+import io.kvorum.server.host.HostRecord;
+import io.kvorum.server.host.NodeInstance;
 import io.kvorum.server.host.ServerPorts;
 import io.kvorum.server.node.ControlPlaneAddresses;
 import io.kvorum.server.node.KubeletStartup;
@@ -98,6 +100,8 @@ final class Server implements AutoCloseable {
     private final ServerConfig config;
     private final TaskRegistry taskRegistry;
     private final Runnable stopCheck;
+    private final Consumer<String> restart;
+    private final HostRecord host;
     private final InstantSource clock = InstantSource.system();
     private final long startNanos = System.nanoTime();
     private final ShutdownStack parts = new ShutdownStack();
@@ -132,6 +136,8 @@ final class Server implements AutoCloseable {
         this.config = config;
         this.taskRegistry = taskRegistry;
         this.stopCheck = attempt.stopCheck();
+        this.restart = restart;
+        this.host = new HostRecord(config.dataDir(), config.node().address());
         if (portHolder != null) {
             temporaryListener.started("temporary listener", () -> portHolder.stop(Duration.ZERO));
         }
@@ -155,7 +161,7 @@ final class Server implements AutoCloseable {
             if (portHolder == null) {
                 ServerPorts.rejectTaken(config.listener());
             }
-            parts.started("copy check", CopyCheck.ofServer(config).start(restart));
+
             if (createsCluster()) {
                 LiveSiteCheck.rejectSecondCluster(
                         config.listener().virtualAddresses(), config.listener().port());
@@ -169,7 +175,7 @@ final class Server implements AutoCloseable {
             } else {
                 datastore = SelectedDatastore.of(config.datastoreSettings()).orElse(null);
                 store = datastore == null
-                        ? new EmbeddedEtcd(config, guard, parts, clock, attempt)
+                        ? new EmbeddedEtcd(config, guard, parts, clock, attempt, host)
                         : new ExternalDatastore(config, datastore, guard, parts, clock);
             }
         } catch (RuntimeException e) {
@@ -200,12 +206,14 @@ final class Server implements AutoCloseable {
                             membership,
                             (keys, endpoint) -> listen(files.certificates(), keys, endpoint));
             awaitAddress.run();
+            confirmHost();
         } else {
             var plane = new ControlPlane(config.controlPlane(), files.certificates(), parts, taskRegistry, clock);
             ClusterMembership membership = openStore(files);
             Serving serving = startApi(plane, files, membership);
             logProgress("the API server is listening");
             awaitAddress.run();
+            confirmHost();
             startApiClients(plane, files.certificates(), serving, node);
         }
         // Closed first, so that leadership moves before the other components stop.
@@ -221,9 +229,33 @@ final class Server implements AutoCloseable {
     }
 
     private boolean needsNetworkForStore() {
-        return config.roles().usesRemoteEtcd()
-                || (datastore != null && datastore.isShared())
-                || !SelectedDatastore.hasLocalData(config.datastoreSettings());
+        return hasRemoteDatastore() || !SelectedDatastore.hasLocalData(config.datastoreSettings());
+    }
+
+    private boolean hasRemoteDatastore() {
+        return config.roles().usesRemoteEtcd() || (datastore != null && datastore.isShared());
+    }
+
+    /** Without a local datastore, only the Node has an identity, which {@link NodeInstance} confirms. */
+    private void confirmHost() throws InterruptedException {
+        if (!hasRemoteDatastore()) {
+            store.awaitConfirmation();
+            host.save();
+        }
+    }
+
+    private Consumer<Node> confirmNode(ServerCertificates certificates, Serving serving) throws InterruptedException {
+        if (!hasRemoteDatastore()) {
+            return _ -> {};
+        }
+        host.rejectKnownCopy(config.node().name());
+        KubernetesClient client = parts.started(
+                "node instance's client",
+                client("k3s-supervisor", serving.api(), certificates.live(certificates.supervisor())));
+        NodeInstance instance = parts.started(
+                "node instance", new NodeInstance(host, config.node().name(), client, restart));
+        instance.confirm(this::rejectStopped);
+        return instance::nodeChanged;
     }
 
     private ClusterMembership openStore(ServerFiles files) throws InterruptedException {
@@ -297,6 +329,7 @@ final class Server implements AutoCloseable {
                 cluster,
                 api.revokedNodes(),
                 api::secretsReadableBy,
+                volumes,
                 () -> Trust.forServers(certificates.serverAuthorities(), identity)));
         List<ServerComponent> routed =
                 new ArrayList<>(List.of(membership, secrets, snapshots, certificateManager, revocations, volumes));
@@ -426,8 +459,10 @@ final class Server implements AutoCloseable {
         }
         @Nullable Kubelet kubelet = null;
         if (node != null) {
+            Consumer<Node> instance = confirmNode(certificates, serving);
             name.claim(this::rejectStopped);
             kubelet = node.startKubelet(certificates, serving, certificates.live(name.kubeletIdentity()));
+            kubelet.onOwnNode(instance);
             boot.follow(kubelet::hasStartingPods);
             KubeletStartup.addChecks(monitor, kubelet, config.dataDir(), config.node());
             if (started != null) {

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -50,7 +51,7 @@ public final class Kubelet implements AutoCloseable {
     private final PodRuntime podRuntime;
     private final ShutdownStack parts = new ShutdownStack();
     private final Informer<Node> nodes;
-    private volatile Consumer<Node> ownNodeListener = _ -> {};
+    private final List<Consumer<Node>> ownNodeListeners = new CopyOnWriteArrayList<>();
     private volatile Endpoint backups = exchange -> exchange.respond(503).close();
 
     /**
@@ -87,7 +88,7 @@ public final class Kubelet implements AutoCloseable {
                 hostName(),
                 clock);
         this.nodes = context.proxyInformers().of(Node.class);
-        context.onNodeChange(node -> ownNodeListener.accept(node));
+        context.onNodeChange(node -> ownNodeListeners.forEach(listener -> listener.accept(node)));
         this.health = new HealthEndpoint(tasks);
         this.registration = parts.started("node registration", new NodeRegistration(context, tasks, this::obstacle));
         this.network = parts.started("pod network", new PodNetworking(context, proxyClient, registration));
@@ -173,7 +174,7 @@ public final class Kubelet implements AutoCloseable {
 
     /** Passes this node's Node to the listener, now and after each change. The listener must not block. */
     public void onOwnNode(Consumer<Node> listener) {
-        ownNodeListener = listener;
+        ownNodeListeners.add(listener);
         findNode(context.nodeName()).ifPresent(listener);
     }
 

@@ -21,8 +21,10 @@ import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.raft.InstanceState;
 import io.kvorum.raft.MemberDamaged;
 import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.host.HostRecord;
 import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.StoreContent;
 import io.kvorum.snapshots.Snapshots;
@@ -56,14 +58,22 @@ public final class EmbeddedEtcd implements ServerStore {
     private final InstantSource clock;
     private final StoreGuard guard;
     private final StartAttempt attempt;
+    private final HostRecord host;
     private StoreOrigin origin = StoreOrigin.DISK;
     private @Nullable ServerJoin join;
     private @Nullable EmbeddedStore store;
+    private @Nullable JRaftLog startedLog;
     private @Nullable LeaderHandover handover;
 
     /** @param parts collects the started components */
     public EmbeddedEtcd(
-            ServerConfig config, StoreGuard guard, ShutdownStack parts, InstantSource clock, StartAttempt attempt) {
+            ServerConfig config,
+            StoreGuard guard,
+            ShutdownStack parts,
+            InstantSource clock,
+            StartAttempt attempt,
+            HostRecord host) {
+        this.host = host;
         this.guard = guard;
         this.attempt = attempt;
         this.config = config;
@@ -87,6 +97,7 @@ public final class EmbeddedEtcd implements ServerStore {
         join = start.join();
         MemberIdentity member =
                 MemberIdentity.ensure(directory(), config.node().name(), join == null ? null : join.clusterId());
+        host.rejectKnownCopy(member.id().toString());
         return ServerFiles.ensure(config, member, origin == StoreOrigin.NOTHING, clock);
     }
 
@@ -98,6 +109,8 @@ public final class EmbeddedEtcd implements ServerStore {
                 config.controlPlane(), files.certificates(), files.names(), files.member(), origin);
         if (join != null) {
             join.addedAt(files.member().id()).ifPresent(log::resumeJoin);
+        } else if (origin == StoreOrigin.DISK && host.hasMoved()) {
+            log.requireConfirmation();
         }
         EmbeddedStoreStartup.Opened opened = EmbeddedStoreStartup.start(config.controlPlane(), log, parts, clock);
         handover = new LeaderHandover(opened.store(), log);
@@ -105,6 +118,7 @@ public final class EmbeddedEtcd implements ServerStore {
             parts.started("leader handover", handover.startOnWitness());
         }
         store = opened.store();
+        startedLog = log;
         // An interrupted reset may have updated only the log.
         MemberIdentity member = files.member().movedTo(opened.log().clusterId(), directory());
         String address = config.node().address();
@@ -200,6 +214,19 @@ public final class EmbeddedEtcd implements ServerStore {
     }
 
     @Override
+    public void awaitConfirmation() throws InterruptedException {
+        JRaftLog log = Objects.requireNonNull(startedLog);
+        if (log.instanceState() == InstanceState.UNCONFIRMED) {
+            host.logWait();
+        }
+        while (log.instanceState() != InstanceState.ACCEPTED) {
+            rejectStopped();
+            attempt.stopCheck().run();
+            Thread.sleep(RETRY_PAUSE);
+        }
+    }
+
+    @Override
     public EmbeddedStore store() {
         return Objects.requireNonNull(store);
     }
@@ -259,6 +286,9 @@ public final class EmbeddedEtcd implements ServerStore {
         damage().ifPresent(found -> {
             throw new OperatorError("the datastore has stopped: " + found.getMessage(), found);
         });
+        if (startedLog != null && startedLog.instanceState() == InstanceState.DUPLICATE) {
+            throw host.markCopy(startedLog.self().toString());
+        }
         EmbeddedStoreStartup.rejectStopped(config.controlPlane(), store());
     }
 

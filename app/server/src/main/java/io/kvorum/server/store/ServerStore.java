@@ -32,6 +32,13 @@ public interface ServerStore {
     /** Returns the current content for a snapshot. Not supported for a datastore on other hosts. */
     PointInTimeContent content();
 
+    /**
+     * Returns when the other servers accept this host as the one that runs this server's etcd member.
+     *
+     * @throws io.kvorum.model.OperatorError if another host runs it
+     */
+    default void awaitConfirmation() throws InterruptedException {}
+
     /** Transfers leadership before this server stops, if the servers elect the leader themselves. */
     default void handOverLeadership() {
         // The next leader takes over without a transfer.

@@ -27,6 +27,7 @@ import io.kvorum.server.config.OptionTable;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfigReader;
 import io.kvorum.server.config.Settings;
+import io.kvorum.server.host.HostRecord;
 import io.kvorum.snapshots.restore.RestoredNodes;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Store;
@@ -220,7 +221,12 @@ class StoredDataTest {
     private OpenStore openEtcd(ServerConfig config, ShutdownStack parts) throws InterruptedException {
         assertThat(StoreOrigin.of(config.serverDirectory(), false)).isEqualTo(StoreOrigin.DISK);
         ServerFiles files = new EmbeddedEtcd(
-                        config, config.storeGuard(clock), parts, clock, new StartAttempt(null, () -> {}))
+                        config,
+                        config.storeGuard(clock),
+                        parts,
+                        clock,
+                        new StartAttempt(null, () -> {}),
+                        new HostRecord(config.dataDir(), "127.0.0.1"))
                 .prepare();
         EmbeddedStore store = EmbeddedStoreStartup.open(
                         config.controlPlane(),
