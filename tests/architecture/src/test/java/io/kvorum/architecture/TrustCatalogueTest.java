@@ -9,8 +9,11 @@ import io.kvorum.apimachinery.trust.TrustEntry;
 import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import io.kvorum.apimachinery.type.ResourceType;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,7 +38,10 @@ class TrustCatalogueTest {
     private static final Pattern CONSTANT = Pattern.compile("String (\\w+) =\\s+(\"[^\"\\\\]*\");");
     private static final Pattern LOOKUP = Pattern.compile(
             "(?:(?:[Ll]abels|[Aa]nnotations|[Ff]inalizers)\"?(?:\\(\\w*\\))?\\)*\\s*\\.(?:get|getOrDefault|containsKey|contains|path|has)\\("
-                    + "|\"metadata\",\\s+\"(?:labels|annotations)\",\\s+|\\b(?:label|annotation|Finalizers\\.has)\\(\\w+,\\s+|withLabel\\()\"([^\"]+)\"");
+                    + "|\"metadata\",\\s+\"(?:labels|annotations)\",\\s+|\\b(?:label|annotation|Finalizers\\.has|VolumeAnnotations\\.of)\\(\\w+,\\s+|withLabel\\()\"([^\"]+)\"");
+
+    private static final Pattern ROUTE = Pattern.compile(
+            "(?:(?:Route|Route\\.of|route)\\(\\s*([\\w.]+)(?: \\+ \"([^\"]+)\")?,\\s*(?:\\w+,|List\\.of\\([^)]*\\),)?\\s*(?:Route\\.)?)?Access\\.(NODES|JOINING)");
 
     private static final String INTRODUCTION = """
             # Trust catalogue
@@ -122,6 +128,30 @@ class TrustCatalogueTest {
     }
 
     @Test
+    void everyRouteForNodesAndJoinersIsInTheCatalogue() {
+        Map<String, String> constants = new HashMap<>(Map.of("PREFIX", "/v1-k3s/"));
+        for (Repository.TextFile source : Repository.productSources()) {
+            CONSTANT.matcher(source.text())
+                    .results()
+                    .forEach(found -> constants.put(
+                            source.path().replaceAll(".*/|java$", "") + found.group(1),
+                            found.group(2).replace("\"", "")));
+        }
+        List<String> found = Repository.productSources().stream()
+                .flatMap(source -> ROUTE.matcher(source.text()).results())
+                .map(route -> (route.group(1) == null
+                                ? "an unknown path"
+                                : constants.get(route.group(1)) + Objects.requireNonNullElse(route.group(2), ""))
+                        + (route.group(3).equals("NODES") ? " node" : " joiner"))
+                .toList();
+
+        assertThat(routes())
+                .map(route -> route.get(0) + " " + route.get(1))
+                .as("supervisor-routes.txt")
+                .containsExactlyInAnyOrderElementsOf(found);
+    }
+
+    @Test
     void securityPolicyNamesEverySharedEntry() {
         String policy = Repository.read(Repository.ROOT.resolve("SECURITY.md")).text();
 
@@ -148,6 +178,17 @@ class TrustCatalogueTest {
                             words(entry.reach()),
                             entry.effect()));
         }
+        page.append("""
+
+        ## Supervisor routes
+
+        A *joiner* has a join token or a node's certificate, and a *node* has its certificate. All other routes need the server token or
+        an administrator's certificate, or [no authentication](ports.md).
+
+        | route | caller | reach | effect |
+        |---|---|---|---|
+        """);
+        routes().forEach(route -> page.append("| `%s` | %s | %s | %s |\n".formatted(route.toArray())));
         Repository.assertCurrent(Repository.ROOT.resolve("docs/reference/trust-catalogue.md"), page.toString());
     }
 
@@ -182,6 +223,15 @@ class TrustCatalogueTest {
         LOOKUP.matcher(text).results().forEach(found -> keys.add(found.group(1)));
         keys.removeIf(API_VERSION.asMatchPredicate());
         return keys;
+    }
+
+    private static List<List<String>> routes() {
+        return Repository.read(Repository.ROOT.resolve("tests/architecture/src/test/resources/supervisor-routes.txt"))
+                .text()
+                .lines()
+                .filter(line -> line.startsWith("/"))
+                .map(line -> List.of(line.split(" ; ", 4)))
+                .toList();
     }
 
     private static Set<String> otherNames() {

@@ -61,9 +61,6 @@ final class BackupSite extends ScriptedCluster {
     /** Leaves hosts that have nothing of the cluster. */
     void destroy(List<String> hosts) {
         hosts.forEach(lab::powerOff);
-        for (String host : hosts) {
-            lab.powerOn(host);
-            on(host, "rm -rf /var/lib/rancher/* /var/lib/kubelet/* /var/lib/cni/* /etc/rancher /var/log/pods");
-        }
+        hosts.forEach(cluster::reinstall);
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.e2e.fixture.Await;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.ServerCluster;
-import io.kvorum.e2e.fixture.Shell;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -29,14 +28,13 @@ class HostIdentityTest {
 
         firstStartIsRefused();
         serverTakesItsNameFromAnAgent();
-        copyThatBootsWithItsOriginalStops();
+        copyOfARunningServerStops();
     }
 
     private void firstStartIsRefused() {
         cluster.begin("h2");
 
-        Await.until("the refusal", LIMIT, () -> !cluster.isRunning("h2"), () -> cluster.log("h2"));
-        assertThat(cluster.log("h2")).contains("--server https://%s.100:6443".formatted(lab.subnet()));
+        cluster.awaitExit("h2", "--server https://%s.100:6443".formatted(lab.subnet()));
     }
 
     private void serverTakesItsNameFromAnAgent() {
@@ -52,34 +50,19 @@ class HostIdentityTest {
         assertThat(sh("h3", status)).isEqualTo("401");
     }
 
-    private void copyThatBootsWithItsOriginalStops() {
-        Await.until("the record of the address", LIMIT, () -> cluster.log("h2").contains("the server is ready"));
-        cluster.prepareToJoin("h3", "h1");
-        cluster.stop("h2");
-        String files = "var/lib/rancher/k3s/server var/lib/rancher/k3s/agent/serving-kubelet.crt etc/rancher";
-        new Shell()
-                .run(
-                        LIMIT,
-                        List.of(
-                                "sh",
-                                "-c",
-                                "tar -C \"$0\" -cS " + files + " | tar -C \"$1\" -x",
-                                lab.path("h2", "/").toString(),
-                                lab.path("h3", "/").toString()))
-                .expectSuccess();
+    private void copyOfARunningServerStops() {
+        Await.until("the record of the host", LIMIT, () -> cluster.log("h2").contains("the server is ready"));
+        cluster.cloneDisk("h2", "h3");
 
         cluster.startAgain("h3");
-        cluster.startAgain("h2");
 
-        Await.until("the end of the copy", LIMIT, () -> !cluster.isRunning("h3"), () -> cluster.log("h3"));
-        assertThat(cluster.log("h3")).contains(COPY);
+        cluster.awaitExit("h3", COPY);
         Await.until(
                 "a write",
                 LIMIT,
                 () -> cluster.tryKubectl("h2", "label", "node", "h2", "original=true", "--overwrite")
                                 .exitCode()
                         == 0);
-
         lab.cut("h3", "h2");
         assertThat(cluster.command("h3", "k3s", "server").expectFailure()).contains(COPY);
     }

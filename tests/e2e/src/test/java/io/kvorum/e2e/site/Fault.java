@@ -24,6 +24,12 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
         CLOCK_JUMP(1, false),
         /** Pods must keep working behind this firewall. */
         FINAL_REJECT(1, false),
+        /** A spare host starts with a copy of a running server's disk. */
+        CLONE(1, false),
+        /** A spare host creates another cluster with the same virtual IP while it is disconnected from the site. */
+        SECOND_CLUSTER(1, false),
+        /** A server is installed again with its name and its volumes, and without its Node being deleted. */
+        REINSTALL(1, true),
         /** All hosts lose power, and boot before the DHCP server. */
         LATE_DHCP(3, true),
         /** The same, and the DHCP server has forgotten its leases. */
@@ -55,10 +61,14 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
             return compareTo(INPUT_DROP) >= 0;
         }
 
+        boolean isOperatorAction() {
+            return this == CLONE || this == SECOND_CLUSTER || this == REINSTALL;
+        }
+
         /** Hosts with DHCP have no loop disks. */
         boolean isPossible(boolean hasDhcp) {
             return hasDhcp
-                    ? this != FULL_DISK && this != FILLING_DISK
+                    ? this != FULL_DISK && this != FILLING_DISK && !isOperatorAction()
                     : compareTo(LATE_DHCP) < 0 || compareTo(DOCKER) > 0;
         }
     }
@@ -78,7 +88,7 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
                     case POWER_ALL, LATE_DHCP, NEW_LEASES -> SECONDS.getLast();
                     // Without the switch, no notification of a longer outage could leave the site.
                     case SWITCH_OFF, FINAL_REJECT -> 45;
-                    case NEW_LEASE, UDP_REBOOT, DOCKER -> SECONDS.getFirst();
+                    case NEW_LEASE, UDP_REBOOT, DOCKER, CLONE, SECOND_CLUSTER, REINSTALL -> SECONDS.getFirst();
                     default ->
                         kind.isSilent()
                                 ? SECONDS.getLast()

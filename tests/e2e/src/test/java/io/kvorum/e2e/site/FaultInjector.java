@@ -43,6 +43,9 @@ record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clock
             case SWITCH_OFF -> lab.setSwitch(false);
 
             case FIREWALL_RELOAD -> site.run(host, RELOAD);
+            case CLONE -> new OperatorActions(lab, site).startCopyOf(host);
+            case SECOND_CLUSTER -> new OperatorActions(lab, site).createSecondCluster();
+            case REINSTALL -> site.powerOff(fault.hosts());
             // They act at the end, after which pods may have other addresses.
             case NEW_LEASE, UDP_REBOOT, DOCKER -> {}
         }
@@ -79,6 +82,8 @@ record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clock
             }
             case UDP_REBOOT -> rebootUnderDatagrams(host);
             case DOCKER -> installDocker(host);
+            case CLONE, SECOND_CLUSTER -> site.cluster().reinstall(OperatorActions.SPARE);
+            case REINSTALL -> site.reinstall(host);
             case FIREWALL_RELOAD -> {}
         }
     }

@@ -147,6 +147,16 @@ final class Site {
         }
     }
 
+    /** Powers a host on with nothing but its volumes, and joins it. */
+    void reinstall(String host) {
+        lab.powerOn(host);
+        run(host, "cd /var/lib/rancher/k3s; rm -rf server agent /etc/rancher /var/lib/kubelet/* /var/lib/cni/*");
+        cluster.join(host, others(host).getFirst());
+        running.add(host);
+        cluster.awaitReady(host);
+        run(host, "sync -f /var/lib/rancher");
+    }
+
     List<String> runningHosts() {
         return List.copyOf(running);
     }

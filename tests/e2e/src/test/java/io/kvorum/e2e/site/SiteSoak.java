@@ -40,7 +40,7 @@ class SiteSoak {
     @RegisterExtension
     private final Lab lab = HAS_DHCP
             ? new Lab("dsoak", "10.182.2", 3).withDhcp(SiteNetwork.CLIENTS)
-            : (IS_HARDENED ? new Lab("hard", "10.182.1", 3) : new Lab("soak", "10.182.0", 3))
+            : (IS_HARDENED ? new Lab("hard", "10.182.1", 3) : new Lab("soak", "10.182.0", 4))
                     .withLoopDisks()
                     .withNetwork(IS_HARDENED ? NetworkShape.DUAL_WIREGUARD : NetworkShape.IPV4);
 
@@ -136,7 +136,9 @@ class SiteSoak {
     }
 
     private static boolean isSelected(Fault.Kind kind) {
-        return kind.isPossible(HAS_DHCP) && ONLY.matcher(kind.name()).find();
+        return kind.isPossible(HAS_DHCP)
+                && !(IS_HARDENED && kind.isOperatorAction())
+                && ONLY.matcher(kind.name()).find();
     }
 
     /** The witness has no pod network that such a fault could break. */

@@ -4,10 +4,12 @@ import static io.kvorum.e2e.volume.GuestSite.CLAIM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.kvorum.e2e.fixture.Await;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.health.PageBrowser;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -277,10 +279,16 @@ class VolumeLifecycleTest {
 
     @Test
     @Order(9)
-    void theCopyOfADeletedNodeIsReplacedOnANodeThatHadAnEarlierCopy() {
+    void theCopyOfARevokedNodeIsReplacedOnANodeThatHadAnEarlierCopy() {
         String returning = site.owner().equals("h2") ? "h3" : "h2";
+        site.run("k3s node revoke h4");
+        Await.until(
+                "the end of the link",
+                Duration.ofSeconds(20),
+                () -> site.deviceHas(site.owner(), "cs:StandAlone"),
+                site::evidence);
+        ledger.awaitCommit(site.owner());
         LAB.powerOff("h4");
-        site.run("kubectl delete node h4");
         site.powerOn(returning);
         LAB.heal(returning);
 
