@@ -101,16 +101,15 @@ final class HolderSite extends ScriptedCluster {
     /** A reinstalled host has lost the volume's directory. */
     void storeMarker(String host, int holder) {
         String name = "holder-" + holder;
-        on(
-                host,
-                "mkdir -p "
-                        + attempt(
-                                        "h1",
-                                        "kubectl get pv -o jsonpath='{.items[?(@.spec.claimRef.name==\"%s\")].spec.hostPath.path}'"
-                                                .formatted(name))
-                                .out()
-                                .strip()
-                        + " /run");
+        String directory = attempt(
+                        "h1",
+                        "kubectl get pv -o jsonpath='{.items[?(@.spec.claimRef.name==\"%s\")].spec.local.path}'"
+                                .formatted(name))
+                .out()
+                .strip();
+        if (!directory.isEmpty()) {
+            on(host, "mkdir -p " + directory);
+        }
         deploy(name, NAME, marker(holder));
     }
 
