@@ -128,10 +128,13 @@ public final class Supervisor implements Endpoint {
         SupervisorAudit.reportCertificate(exchange);
         SupervisorCaller caller = authentication
                 .caller(exchange)
-                .orElseThrow(() -> new RequestRejected(
-                        401,
-                        "not authorized: the token is invalid or has expired; see server/token in the data directory of "
-                                + "a running server"));
+                .orElseThrow(
+                        () -> new RequestRejected(
+                                401,
+                                exchange.requestHeaders().first("Authorization").isEmpty()
+                                                && !exchange.peerCertificates().isEmpty()
+                                        ? "not authorized: the client certificate is revoked, expired or from another cluster"
+                                        : "not authorized: the token is invalid or has expired; see server/token in the data directory of a running server"));
         SupervisorAudit.reportToken(caller, exchange);
         if (route == null) {
             throw new RequestRejected(404, "%s is not supported in this version".formatted(path));

@@ -141,7 +141,7 @@ public final class MemberRemoval implements AutoCloseable {
             return;
         }
         if (node.getMetadata().getDeletionTimestamp() != null) {
-            if (!departure.isDone(memberOf(node), change.node())) {
+            if (!departure.isDone(hasAnotherNode(node) ? "" : memberOf(node), change.node())) {
                 return;
             }
             edit(
@@ -166,6 +166,13 @@ public final class MemberRemoval implements AutoCloseable {
                             .addToFinalizers(FINALIZER)
                             .endMetadata());
         }
+    }
+
+    /** A server that was renamed keeps its member, which then has two Nodes. */
+    private boolean hasAnotherNode(Node deleted) {
+        return client.nodes().withLabel(NodeRoles.ETCD).list().getItems().stream()
+                .anyMatch(other -> other.getMetadata().getDeletionTimestamp() == null
+                        && memberOf(other).equals(memberOf(deleted)));
     }
 
     /** Modifies a Node. The kubelet and the role labeler may write to a starting Node at the same time. */

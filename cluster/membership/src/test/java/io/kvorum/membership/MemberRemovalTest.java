@@ -25,6 +25,7 @@ class MemberRemovalTest {
 
     private final List<String> writes = new CopyOnWriteArrayList<>();
     private volatile String node = NODE;
+    private volatile String list = "{\"apiVersion\": \"v1\", \"kind\": \"NodeList\", \"items\": [%s]}";
 
     /** Simulates a concurrent write to the Node just before the first write, as from a starting kubelet. */
     private void answer(Exchange exchange) throws IOException {
@@ -33,7 +34,7 @@ class MemberRemovalTest {
             writes.add(new String(exchange.body().readAllBytes(), StandardCharsets.UTF_8));
             isConflict = writes.size() == 1;
         }
-        String answer = isConflict ? CONFLICT : node;
+        String answer = isConflict ? CONFLICT : exchange.path().endsWith("/nodes") ? list.formatted(node) : node;
         exchange.respond(isConflict ? 409 : 200, "application/json", answer.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -65,5 +66,19 @@ class MemberRemovalTest {
         }
 
         assertThat(String.join("", removed)).isEqualTo(expected);
+    }
+
+    @Test
+    void deletingTheOtherNodeOfARenamedServerKeepsItsMember() {
+        node = NODE.replace(
+                "\"annotations\": {", "\"deletionTimestamp\": \"2026-01-01T00:00:00Z\", \"annotations\": {");
+        list = list.replace("%s", "%s," + NODE.replace("\"h1\"", "\"renamed\""));
+        List<String> removed = new ArrayList<>();
+        try (KubernetesClient client = Clients.inProcess(this::answer, List.of());
+                var informers = new Informers(client);
+                var removal = new MemberRemoval(client, informers, (member, _) -> removed.add(member))) {
+            removal.look(new MemberRemoval.Change("h1"));
+        }
+        assertThat(removed).containsExactly("");
     }
 }

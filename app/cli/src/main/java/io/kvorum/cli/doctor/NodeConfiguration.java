@@ -15,6 +15,7 @@ import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfigReader;
 import io.kvorum.server.config.Settings;
 import io.kvorum.server.health.DoctorSettings;
+import io.kvorum.server.host.HostRecord;
 import io.kvorum.server.host.LocalHost;
 import io.kvorum.status.doctor.bundle.LogTail;
 import io.kvorum.status.doctor.bundle.Redactor;
@@ -134,7 +135,12 @@ record NodeConfiguration(Invocation invocation, LocalNode node, Map<String, Stri
                     DoctorSettings.host(config, now),
                     server,
                     config.cluster().server(),
-                    service(invocation, settings, problems, redactor));
+                    service(
+                            invocation,
+                            settings,
+                            problems,
+                            redactor,
+                            new HostRecord(config.dataDir(), config.node().address())));
             return new NodeConfiguration(
                     invocation, node, problems.isEmpty() ? config.node().startAnnotations() : Map.of(), redactor);
         }
@@ -144,18 +150,30 @@ record NodeConfiguration(Invocation invocation, LocalNode node, Map<String, Stri
                 new HostPlan(config.node().address(), config.dataDir(), null),
                 null,
                 config.server(),
-                service(invocation, settings, problems, redactor));
+                service(
+                        invocation,
+                        settings,
+                        problems,
+                        redactor,
+                        new HostRecord(config.dataDir(), config.node().address())));
         return new NodeConfiguration(
                 invocation, node, problems.isEmpty() ? config.node().startAnnotations() : Map.of(), redactor);
     }
 
     private static LocalNode.Service service(
-            Invocation invocation, Settings settings, List<String> problems, Redactor redactor) {
+            Invocation invocation, Settings settings, List<String> problems, Redactor redactor, HostRecord host) {
         List<String> unsupported = settings.unacknowledged().stream()
                 .map(setting -> setting.redacted(redactor::redact).message())
                 .toList();
         return new LocalNode.Service(
-                invocation.service(), invocation.process() != null, invocation.source(), problems, unsupported);
+                invocation.service(),
+                invocation.process() != null,
+                invocation.source(),
+                problems,
+                unsupported,
+                invocation.process() == null
+                        ? host.refusalIfCopy().orElse("")
+                        : host.pendingConfirmation().orElse(""));
     }
 
     static HostInfo readOnlyHost(Settings settings) {

@@ -8,6 +8,7 @@ import io.kvorum.network.kernel.HostNetwork;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
 import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.host.HostRecord;
 import io.kvorum.server.host.LocalHost;
 import io.kvorum.status.node.HostMeasurements;
 import java.nio.file.Path;
@@ -65,6 +66,17 @@ public final class NodeChecks {
                         () -> renaming(started, LocalHost.hostName(), node.name())));
         Duration interval = Duration.ofSeconds(20);
         monitor.measure(Schedule.every(interval).confirmedFor(interval), () -> missingAddresses(node));
+        var host = new HostRecord(dataDir, node.address());
+        if (host.hasMoved()) {
+            monitor.measure(
+                    Schedule.every(Duration.ofSeconds(5)),
+                    () ->
+                            host
+                                    .pendingConfirmation()
+                                    .map(text -> new NodeProblem(ProblemKind.HOST_UNCONFIRMED, text))
+                                    .stream()
+                                    .toList());
+        }
         monitor.start();
         return monitor;
     }

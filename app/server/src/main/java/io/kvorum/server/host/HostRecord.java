@@ -5,6 +5,7 @@ import io.kvorum.files.ChecksummedFile;
 import io.kvorum.files.FileDamage;
 import io.kvorum.model.OperatorError;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -83,11 +84,27 @@ public final class HostRecord {
     /** Logs that the node waits for the cluster's confirmation. */
     public void logWait() {
         LOG.atWarn()
-                .addKeyValue(
-                        "remedy",
-                        "start the other servers; if that is impossible and the previous host will never run again, delete %s and restart"
-                                .formatted(file))
+                .addKeyValue("remedy", remedy())
                 .log("this disk was last used on another host; waiting until the cluster confirms that it has stopped");
+    }
+
+    /** Describes the wait of a running node. */
+    public Optional<String> pendingConfirmation() {
+        return hasMoved()
+                ? Optional.of(
+                        "the disk was last used on another host, and the cluster has not confirmed that it has stopped; "
+                                + remedy())
+                : Optional.empty();
+    }
+
+    /** Describes why a node has stopped. */
+    public Optional<String> refusalIfCopy() {
+        return Files.exists(marker) ? Optional.ofNullable(refusal().getMessage()) : Optional.empty();
+    }
+
+    private String remedy() {
+        return "start the other servers; if that is impossible and the previous host will never run again, delete %s and restart"
+                .formatted(file);
     }
 
     /**

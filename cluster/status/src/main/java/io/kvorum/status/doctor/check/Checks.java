@@ -63,11 +63,16 @@ public final class Checks {
     private List<CheckResult> ofAnyNode() {
         var hosts = reachable(facts.hosts());
         String service = local.service().name();
-        List<String> removed = MemberChecks.nodesWithoutMember(facts.members(), facts.nodeList());
+        List<String> removed = Stream.concat(
+                        MemberChecks.nodesWithoutMember(MemberChecks.underCurrentNames(facts), facts.nodeList())
+                                .stream(),
+                        MemberChecks.formerNames(facts).stream())
+                .toList();
         return List.of(
                 ServiceCheck.judge(local.name(), local.service(), facts.localApi(), facts.status())
                         .with(ServiceCheck.missingAddress(
                                 local.name(), facts.hosts().get(local.name())))
+                        .with(ServiceCheck.rejectedAgent(local, facts.nodeList()))
                         .with(facts.isSqliteDamaged() ? List.of(ServiceCheck.damagedSqlite(local.name())) : List.of()),
                 SettingsCheck.judge(
                         local.name(),
@@ -95,7 +100,12 @@ public final class Checks {
                         facts.nodes(),
                         addresses)),
                 notingUnreachableServers(FlagCheck.judge(reachable(facts.profiles()))),
-                MemberChecks.withoutNode(local.name(), facts.members(), facts.nodes(), facts.profiles(), facts.peers())
+                MemberChecks.withoutNode(
+                                local.name(),
+                                MemberChecks.underCurrentNames(facts),
+                                facts.nodes(),
+                                facts.profiles(),
+                                facts.peers())
                         .with(MemberChecks.withoutMember(facts, names(Peer::respondsToNothing))),
                 MemberChecks.count(
                         facts.members(),

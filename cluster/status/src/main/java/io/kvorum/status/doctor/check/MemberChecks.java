@@ -6,8 +6,10 @@ import io.kvorum.status.doctor.facts.NodeFacts;
 import io.kvorum.status.doctor.facts.Peer;
 import io.kvorum.status.doctor.facts.ServerProfile;
 import io.kvorum.status.doctor.facts.ServerReport;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
@@ -20,6 +22,53 @@ final class MemberChecks {
     private static final String NO_ETCD = "the cluster does not use embedded etcd";
 
     private MemberChecks() {}
+
+    /** Returns the members under the names of their Ready Nodes, because a renamed server keeps its member's name. */
+    static Fact<List<ServerReport.Member>> underCurrentNames(Facts facts) {
+        List<String> ready = readyNodes(facts);
+        Map<String, String> names = new HashMap<>();
+        facts.nodeList().known().stream()
+                .flatMap(list -> list.path("items").valueStream())
+                .map(node -> node.path("metadata"))
+                .filter(node -> ready.contains(node.path("name").asString(""))
+                        && node.path("labels").has("node-role.kubernetes.io/etcd"))
+                .forEach(node -> names.put(
+                        node.path("annotations")
+                                .path("etcd.k3s.cattle.io/node-name")
+                                .asString("")
+                                .replaceFirst("-[^-]*$", ""),
+                        node.path("name").asString("")));
+        return facts.members()
+                .map(all -> all.stream()
+                        .map(member -> member.node().isEmpty() || ready.contains(member.node())
+                                ? member
+                                : new ServerReport.Member(
+                                        member.id(),
+                                        names.getOrDefault(member.node(), member.node()),
+                                        member.address(),
+                                        member.isLearner()))
+                        .toList());
+    }
+
+    /** Returns the Nodes that are not Ready and have the address of a Ready one, as after a rename. */
+    static List<String> formerNames(Facts facts) {
+        List<NodeFacts> nodes = facts.nodes().known().orElse(List.of());
+        List<String> ready = readyNodes(facts);
+        return nodes.stream()
+                .filter(node -> !ready.contains(node.name())
+                        && nodes.stream()
+                                .anyMatch(other -> ready.contains(other.name())
+                                        && other.address().equals(node.address())))
+                .map(NodeFacts::name)
+                .toList();
+    }
+
+    private static List<String> readyNodes(Facts facts) {
+        return facts.nodes().known().orElse(List.of()).stream()
+                .filter(node -> node.conditions().contains("Ready"))
+                .map(NodeFacts::name)
+                .toList();
+    }
 
     static CheckResult withoutNode(
             String self,
@@ -70,8 +119,8 @@ final class MemberChecks {
 
     /** @param omitted the nodes that another check reports */
     static List<Finding> withoutMember(Facts facts, List<String> omitted) {
-        return nodesWithoutMember(facts.members(), facts.nodeList()).stream()
-                .filter(node -> !omitted.contains(node))
+        return nodesWithoutMember(underCurrentNames(facts), facts.nodeList()).stream()
+                .filter(node -> !omitted.contains(node) && !formerNames(facts).contains(node))
                 .map(node -> new Finding(
                         Finding.Severity.WARNING,
                         "server Node %s has no etcd member".formatted(node),

@@ -38,7 +38,8 @@ record NodeCheck(Facts facts) {
         JsonNode quorum =
                 facts.status().known().orElse(MissingNode.getInstance()).path("quorum");
         boolean hasQuorum = quorum.path("present").asBoolean(true);
-        if (MemberChecks.nodesWithoutMember(facts.members(), facts.nodeList()).contains(peer.name())) {
+        if (MemberChecks.nodesWithoutMember(MemberChecks.underCurrentNames(facts), facts.nodeList())
+                .contains(peer.name())) {
             sentences.add("It has no etcd member. " + MemberChecks.REJOIN);
         } else if (peer.isServer()
                 && hasQuorum

@@ -24,6 +24,14 @@ final class ServiceCheck {
                         "The service cannot start with it. The other checks assume the default settings.",
                         self,
                         "vi /etc/rancher/k3s/config.yaml && systemctl restart " + name)));
+        if (!service.obstacle().isEmpty()) {
+            result.add(new Finding(
+                    Finding.Severity.ERROR,
+                    "on %s, %s".formatted(self, service.obstacle()),
+                    "See docs/operating/install.md#disk-images.",
+                    self,
+                    "journalctl -u %s -n 20".formatted(name)));
+        }
         boolean isServing = api == null ? service.isRunning() : api.value() != null;
         if (!isServing) {
             result.add(new Finding(
@@ -62,6 +70,17 @@ final class ServiceCheck {
                         self,
                         "ip address"))
                 .toList();
+    }
+
+    static List<Finding> rejectedAgent(LocalNode local, Fact<JsonNode> nodeList) {
+        return local.server() == null && nodeList.reason().matches("(?s).*\\b(401|Unauthorized)\\b.*")
+                ? List.of(new Finding(
+                        Finding.Severity.ERROR,
+                        "the servers reject the certificate of %s".formatted(local.name()),
+                        "The node was revoked, or another host has taken its name. To join again, uninstall and install the agent; a revoked name needs k3s node allow first.",
+                        local.name(),
+                        "k3s-agent-uninstall.sh"))
+                : List.of();
     }
 
     static Finding damagedSqlite(String self) {

@@ -25,9 +25,15 @@ public record LocalNode(
      * @param source the origin of the flags, such as {@code the running process}
      * @param problems the errors in the configuration
      * @param unsupportedSettings a message for each unsupported setting that is not acknowledged
+     * @param obstacle why its disk may not run on this host, with the remedy; empty if it may
      */
     public record Service(
-            String name, boolean isRunning, String source, List<String> problems, List<String> unsupportedSettings) {
+            String name,
+            boolean isRunning,
+            String source,
+            List<String> problems,
+            List<String> unsupportedSettings,
+            String obstacle) {
         public Service {
             problems = List.copyOf(problems);
             unsupportedSettings = List.copyOf(unsupportedSettings);

@@ -135,7 +135,7 @@ class LostHostTest {
                 new HostPlan("10.0.0.1", Path.of("data"), null),
                 new LocalNode.Server(profile, URI.create("https://a:6443")),
                 null,
-                new LocalNode.Service("k3s", true, "", List.of(), List.of()));
+                new LocalNode.Service("k3s", true, "", List.of(), List.of(), ""));
         var clock = Fact.of(new Peer.ClockOffset(Duration.ZERO, Duration.ZERO));
         var host = new HostFacts(
                 Fact.of(List.of()),
