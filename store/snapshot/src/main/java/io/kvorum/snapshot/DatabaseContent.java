@@ -34,6 +34,7 @@ public final class DatabaseContent implements PointInTimeContent {
     private final long sizeBytes;
     private final Path scratch;
     private final Revision at;
+    private Runnable release = () -> {};
     private final List<Place> places = new ArrayList<>();
     private final SortedMap<Bytes, Bytes> leases = new TreeMap<>();
 
@@ -64,6 +65,18 @@ public final class DatabaseContent implements PointInTimeContent {
             }
         });
         places.sort(Comparator.comparing(Place::modified));
+    }
+
+    /** Captures the content of a store that does not compact until {@code release} is run, however long the snapshot takes. */
+    public static DatabaseContent held(Store store, long sizeBytes, Path scratch, Runnable release) {
+        try {
+            var content = new DatabaseContent(store, sizeBytes, scratch);
+            content.release = release;
+            return content;
+        } catch (RuntimeException e) {
+            release.run();
+            throw e;
+        }
     }
 
     /** The etcd lease that represents a key's TTL in a SQL store. */
@@ -111,7 +124,8 @@ public final class DatabaseContent implements PointInTimeContent {
         }
     }
 
-    /** Releases nothing: the store keeps a revision readable for minutes, which is long enough. */
     @Override
-    public void close() {}
+    public void close() {
+        release.run();
+    }
 }

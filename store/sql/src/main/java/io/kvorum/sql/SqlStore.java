@@ -32,6 +32,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +58,7 @@ public final class SqlStore implements Store {
     private final FileShrinker shrinker;
     private final TableMaintenance upkeep;
     private final ChangeTail changeTail;
+    private final AtomicInteger compactionHolds = new AtomicInteger();
 
     /** @param table an existing table, with the connection to use for writes */
     private SqlStore(KineTable table, SqlSettings settings, InstantSource clock) throws SQLException {
@@ -266,7 +269,16 @@ public final class SqlStore implements Store {
     @Override
     public void compact(Revision revision) {
         database.rejectIfStopped();
-        writer.write(turn -> turn.compact(revision));
+        if (compactionHolds.get() == 0) {
+            writer.write(turn -> turn.compact(revision));
+        }
+    }
+
+    /** Makes this store skip compactions, so that the current revision stays readable, until the result is run. */
+    public Runnable holdCompaction() {
+        compactionHolds.incrementAndGet();
+        var isHeld = new AtomicBoolean(true);
+        return () -> compactionHolds.addAndGet(isHeld.getAndSet(false) ? -1 : 0);
     }
 
     @Override

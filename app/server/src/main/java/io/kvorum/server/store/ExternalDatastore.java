@@ -272,7 +272,8 @@ public final class ExternalDatastore implements ServerStore {
     public PointInTimeContent content() {
         try {
             Directories.createPrivate(scratch());
-            return new DatabaseContent(store(), sizeBytes(), scratch());
+            return DatabaseContent.held(
+                    store(), sizeBytes(), scratch(), store() instanceof SqlStore sql ? sql.holdCompaction() : () -> {});
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create a directory for the snapshot", e);
         }
