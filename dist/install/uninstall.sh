@@ -5,6 +5,13 @@
   K3S_DATA_DIR=$(sed -n "s/^\(export \)\{0,1\}K3S_DATA_DIR=[\"']\(.*\)[\"']\$/\2/p" "$environment" 2>/dev/null)
 export K3S_DATA_DIR
 
+data=${K3S_DATA_DIR:-/var/lib/rancher/k3s}
+if [ "${1:-}" != --delete-only-copies ] && ls "$data"/replicated/*/record >/dev/null 2>&1 &&
+  ! "$bin/k3s" volume check-host --data-dir "$data"; then
+  echo "Nothing was changed. To delete that data, run: $0 --delete-only-copies" >&2
+  exit 1
+fi
+
 if command -v systemctl >/dev/null 2>&1; then
   systemctl stop "$service" 2>/dev/null
   systemctl disable -q "$service" 2>/dev/null

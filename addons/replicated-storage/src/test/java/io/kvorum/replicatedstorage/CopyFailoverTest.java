@@ -57,7 +57,8 @@ class CopyFailoverTest {
                 .withName(name)
                 .addToAnnotations(
                         NodeStorage.ANNOTATION,
-                        ReplicationJson.write(new NodeStorage("", new TreeMap<>(Map.of("", freeBytes)), List.of())))
+                        ReplicationJson.write(
+                                new NodeStorage("", new TreeMap<>(Map.of("", freeBytes)), List.of(), null)))
                 .endMetadata()
                 .withNewSpec()
                 .withUnschedulable(name.equals("cordoned"))

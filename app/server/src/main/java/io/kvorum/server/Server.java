@@ -320,7 +320,9 @@ final class Server implements AutoCloseable {
                         plane.metrics(),
                         taskRegistry,
                         clock),
-                datastore);
+                datastore,
+                volumes::use);
+
         health.forEach(this::started);
         ReloadableKeyManager identity = certificates.live(certificates.supervisor());
         NodeRevocations revocations = started(new NodeRevocations(

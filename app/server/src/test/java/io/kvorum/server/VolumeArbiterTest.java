@@ -70,7 +70,7 @@ class VolumeArbiterTest {
         create("signed", Copy.State.CURRENT);
         Arbiter.Response taken = server.volumes
                 .arbiterFor("signed-2")
-                .send(new Arbiter.Request("signed", SECOND, 1, Transition.TAKE_OVER, null, null, null));
+                .send(new Arbiter.Request("signed", SECOND, 1, Transition.TAKE_OVER, null, null, null, false));
         rewind("signed", record("signed", 1, Copy.State.STALE));
 
         send("signed", SECOND, taken.volume().record(), taken.signature(), null);
@@ -132,6 +132,28 @@ class VolumeArbiterTest {
         assertHasLostItsCopy("freed");
     }
 
+    @Test
+    void onlyOneHostWithAHungRequestMayRebootAtATime() throws Exception {
+        var hung = new CopyReport(CopyReport.Activity.HUNG, 0, "", CopyReport.NONE.results());
+        create("first", Copy.State.CURRENT);
+        create("second", Copy.State.CURRENT);
+        assertThat(mayReboot("first")).isFalse();
+        send("first", FIRST, null, null, hung);
+        send("second", FIRST, null, null, hung);
+
+        assertThat(List.of(mayReboot("first"), mayReboot("second"))).containsExactly(true, false);
+        send("first", FIRST, null, null, CopyReport.NONE);
+        assertThat(mayReboot("second")).isTrue();
+    }
+
+    private static boolean mayReboot(String name) throws IOException {
+        return server.volumes
+                .arbiterFor(name + "-1")
+                .send(new Arbiter.Request(
+                        name, FIRST, read(name).record().epoch(), Transition.CONFIRM, null, null, null, true))
+                .accepted();
+    }
+
     private static void assertHasLostItsCopy(String name) throws IOException {
         assertThat(server.volumes.arbiterFor(name + "-2").list().volumes()).isEmpty();
         assertThat(send(name, SECOND, null, null, null)).isEqualTo(Arbiter.Response.NONE);
@@ -143,7 +165,7 @@ class VolumeArbiterTest {
             throws IOException {
         return server.volumes
                 .arbiterFor(name + "-" + copy.charAt(0))
-                .send(new Arbiter.Request(name, copy, 0, null, stored, signature, report));
+                .send(new Arbiter.Request(name, copy, 0, null, stored, signature, report, false));
     }
 
     private static VolumeRecord record(String name, long epoch, Copy.State second) {

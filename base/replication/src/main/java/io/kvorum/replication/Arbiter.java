@@ -13,6 +13,7 @@ public interface Arbiter {
      * A copy's request. Without a transition, stored record or report, it only reads the volume.
      *
      * @param signature the one that came with the stored record; null from release 1.0
+     * @param reboots true if the host reboots when the transition is accepted
      */
     record Request(
             String volume,
@@ -21,7 +22,8 @@ public interface Arbiter {
             @Nullable Transition transition,
             @Nullable VolumeRecord stored,
             @Nullable Signature signature,
-            @Nullable CopyReport report) {
+            @Nullable CopyReport report,
+            boolean reboots) {
         public Request {
             Objects.requireNonNull(copy);
             if (!ReplicatedVolume.isValidName(volume)) {

@@ -15,7 +15,7 @@ record ServerCount(int voters, int reachable, int connected) {
                         .count());
     }
 
-    private static boolean isVoter(Observation.Server server) {
+    static boolean isVoter(Observation.Server server) {
         return !server.member().isLearner() && server.member().kind() != DatastoreProbe.Kind.WITHOUT_ETCD;
     }
 

@@ -106,6 +106,13 @@ final class StatusCollector {
                 .status(site);
     }
 
+    ServerAvailability servers() {
+        List<NodeState> known = datastore.isReplicated()
+                ? List.of()
+                : BoundedCall.start(LIMIT, listings.nodes()).within(LIMIT).orElse(List.of());
+        return ServerAvailability.of(query(datastore.members(known)), datastore.isReplicated());
+    }
+
     /** A check that fails is a problem, because its result is unknown. During an outage of the datastore, it is a consequence. */
     private List<StatusSource.Report> reports(List<BoundedCall<StatusSource.Report>> calls, boolean hasDatastore) {
         List<StatusSource.Report> reports = new ArrayList<>();
@@ -121,10 +128,8 @@ final class StatusCollector {
     }
 
     private WorkloadMonitor.Report check(WorkloadObjects objects, List<Observation.Server> servers) {
-        Set<String> unreachable = servers.stream()
-                .filter(server -> !server.isReachable())
-                .map(Observation.Server::name)
-                .collect(Collectors.toSet());
+        Set<String> unreachable =
+                ServerAvailability.of(servers, datastore.isReplicated()).unreachable();
         Set<String> waiting = servers.stream()
                 .flatMap(server -> Stream.ofNullable(server.report()))
                 .flatMap(report -> report.waitingPods().keySet().stream())

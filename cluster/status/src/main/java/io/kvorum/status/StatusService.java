@@ -55,6 +55,7 @@ public final class StatusService implements ServerComponent {
     private final Supplier<Optional<Certificate>> nextExpiry;
     private final Acknowledgements acknowledgements;
     private final CachedValue<ClusterStatus> status;
+    private final CachedValue<ServerAvailability> servers;
     private final long startNanos = System.nanoTime();
 
     /** This server. {@code port} is its HTTPS port, on which it also queries the other servers. */
@@ -117,6 +118,7 @@ public final class StatusService implements ServerComponent {
                         .toList());
         var collector = new StatusCollector(server.site(), datastore, this::report, peers::report, listings, clock);
         this.status = new CachedValue<>(collector::collect, STATUS_LIFETIME, System::nanoTime);
+        this.servers = new CachedValue<>(collector::servers, STATUS_LIFETIME, System::nanoTime);
     }
 
     public Acknowledgements acknowledgements() {
@@ -126,6 +128,11 @@ public final class StatusService implements ServerComponent {
     /** Returns the status, which is at most a second old. Blocks while it is collected. */
     public ClusterStatus status() {
         return status.get();
+    }
+
+    /** Returns the part of the status that a feature's own check may use. Blocks while the servers are queried. */
+    public ServerAvailability servers() {
+        return servers.get();
     }
 
     @Override

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves one authenticated node, which can read and change only the volumes of which it has a copy. Thread-safe. */
-record DatastoreArbiter(VolumeStore store, String node) implements Arbiter {
+record DatastoreArbiter(VolumeStore store, RebootPermits permits, String node) implements Arbiter {
     private static final Logger LOG = LoggerFactory.getLogger(DatastoreArbiter.class);
 
     @Override
@@ -38,7 +38,7 @@ record DatastoreArbiter(VolumeStore store, String node) implements Arbiter {
                 .filter(copy -> copy.isOn(node))
                 .isPresent();
         return new Response(
-                checked.transition(before).isPresent(),
+                checked.transition(before).isPresent() && (!request.reboots() || permits.grant(node, request)),
                 hasCopy(after, request) ? after : null,
                 isMember ? checked.key().linkSecret(after.record()) : "",
                 isMember ? checked.sign(after) : null);

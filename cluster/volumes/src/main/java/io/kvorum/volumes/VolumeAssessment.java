@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 record VolumeAssessment(ReplicatedVolume volume, String claim, Function<String, String> nodeProblems, boolean isYoung) {
     static final String UNAVAILABLE = "Unavailable";
-    private static final String DEGRADED = "Degraded";
+    static final String DEGRADED = "Degraded";
 
     VolumeStatus status() {
         VolumeRecord record = volume.record();
@@ -94,17 +94,22 @@ record VolumeAssessment(ReplicatedVolume volume, String claim, Function<String, 
             return Optional.of("no node has space for a second copy");
         }
         return problemOf(peer.get())
-                .or(() -> peer.filter(copy -> !copy.isCurrent())
-                        .map(copy -> volume.report(copy.id()).activity() == Activity.RESYNCHRONIZING
-                                ? "the copy on %s is resynchronizing (%d%%)"
-                                        .formatted(
-                                                copy.node(),
-                                                volume.report(copy.id()).percent())
-                                : "the copy on %s is not connected on TCP port %d"
-                                        .formatted(
-                                                copy.node(),
-                                                volume.spec().storage().number())))
+                .or(() -> peer.filter(copy -> !copy.isCurrent()).map(this::staleness))
                 .or(() -> problemOf(volume.record().owner()));
+    }
+
+    private String staleness(Copy copy) {
+        CopyReport report = volume.report(copy.id());
+        return "the copy on %s %s"
+                .formatted(
+                        copy.node(),
+                        switch (report.activity()) {
+                            case RESYNCHRONIZING -> "is resynchronizing (%d%%)".formatted(report.percent());
+                            case STANDBY -> "is not current yet";
+                            default ->
+                                "is not connected on TCP port "
+                                        + volume.spec().storage().number();
+                        });
     }
 
     private Optional<String> problemOf(Copy copy) {

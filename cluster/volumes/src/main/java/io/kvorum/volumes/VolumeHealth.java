@@ -4,6 +4,7 @@ import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.replication.NodeStorage;
 import io.kvorum.replication.ReplicatedVolume;
+import io.kvorum.status.ServerAvailability;
 import io.kvorum.status.workload.ObjectSource;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -17,7 +18,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +43,10 @@ final class VolumeHealth {
     private final Callable<List<Optional<Entry>>> volumes;
     private final Callable<List<Host>> nodes;
     private final InstantSource clock;
+    private final Supplier<ServerAvailability> servers;
 
-    VolumeHealth(ObjectSource objects, VolumeStore store, InstantSource clock) {
+    VolumeHealth(ObjectSource objects, VolumeStore store, Supplier<ServerAvailability> servers, InstantSource clock) {
+        this.servers = servers;
         this.volumes = objects.summaries("", "persistentvolumes", "", object -> entry(object, store));
         this.nodes = objects.summaries("", "nodes", "", VolumeHealth::host);
         this.clock = clock;
@@ -50,8 +55,22 @@ final class VolumeHealth {
     VolumeStatus.Report report() throws IOException {
         Map<String, String> nodeProblems = new HashMap<>();
         List<HealthProblem> problems = new ArrayList<>();
+        List<Entry> entries = list(volumes).stream()
+                .flatMap(Optional::stream)
+                .sorted(Comparator.comparing(Entry::claim))
+                .toList();
+        // The Ready condition of a server that is down can be a minute old.
+        Set<String> unreachable = entries.isEmpty() ? Set.of() : servers.get().unreachable();
         for (Host host : list(nodes)) {
-            nodeProblems.put(host.name(), host.problem());
+            nodeProblems.put(
+                    host.name(),
+                    host.isReady() && unreachable.contains(host.name()) ? "the server is unreachable" : host.problem());
+            host.storage()
+                    .map(NodeStorage::kernelWithoutModule)
+                    .ifPresent(kernel -> problems.add(ProblemKind.VOLUME_MODULE_MISSING.of(
+                            host.name(),
+                            "Node %s cannot use its replicated volumes after its next boot, because its newest kernel, %s, has no module drbd."
+                                    .formatted(host.name(), kernel))));
             host.storage()
                     .map(NodeStorage::orphans)
                     .filter(orphans -> !orphans.isEmpty())
@@ -61,10 +80,7 @@ final class VolumeHealth {
                                     .formatted(host.name(), String.join(", ", orphans)))));
         }
         List<VolumeStatus> all = new ArrayList<>();
-        for (Entry entry : list(volumes).stream()
-                .flatMap(Optional::stream)
-                .sorted(Comparator.comparing(Entry::claim))
-                .toList()) {
+        for (Entry entry : entries) {
             boolean isYoung =
                     Duration.between(entry.created(), clock.instant()).abs().compareTo(CREATION_TIME) < 0;
             if (entry.volume().isPresent()) {

@@ -4,7 +4,9 @@ import io.kvorum.http.Exchange;
 import io.kvorum.replication.Arbiter;
 import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.replication.ReplicationJson;
+import io.kvorum.status.ServerAvailability;
 import io.kvorum.status.StatusJson;
+import io.kvorum.status.StatusService;
 import io.kvorum.status.StatusSource;
 import io.kvorum.status.workload.ObjectSource;
 import io.kvorum.supervisor.ClusterApi;
@@ -31,6 +33,8 @@ public final class VolumeService implements ServerComponent, NodeCopies {
     private final VolumeStore store;
     private final VolumeHealth health;
     private final VolumeOperations operations;
+    private final RebootPermits permits;
+    private volatile Supplier<ServerAvailability> servers = () -> ServerAvailability.UNKNOWN;
 
     /** @param history the state of this server's replica; must not block */
     public VolumeService(
@@ -40,14 +44,20 @@ public final class VolumeService implements ServerComponent, NodeCopies {
             PrometheusRegistry metrics,
             InstantSource clock) {
         this.store = new VolumeStore(api, history);
-        this.health = new VolumeHealth(objects, store, clock);
+        this.health = new VolumeHealth(objects, store, () -> servers.get(), clock);
+        this.permits = new RebootPermits(store, health, () -> servers.get(), clock);
         this.operations = new VolumeOperations(store, health);
         health.export(metrics);
     }
 
+    /** The status is created later, because it includes {@link #statusSource}. */
+    public void use(StatusService status) {
+        servers = status::servers;
+    }
+
     /** Returns the arbiter for this server's own node. */
     public Arbiter arbiterFor(String node) {
-        var arbiter = new DatastoreArbiter(store, node);
+        var arbiter = new DatastoreArbiter(store, permits, node);
         return new Arbiter() {
             @Override
             public Arbiter.Listing list() throws IOException {
@@ -67,12 +77,13 @@ public final class VolumeService implements ServerComponent, NodeCopies {
 
     @Override
     public boolean hasCopiesOn(String node) throws IOException {
-        return !new DatastoreArbiter(store, node).list().volumes().isEmpty();
+        return !new DatastoreArbiter(store, permits, node).list().volumes().isEmpty();
     }
 
     @Override
     public void revokeCopiesOn(String node) throws IOException {
-        for (ReplicatedVolume listed : new DatastoreArbiter(store, node).list().volumes()) {
+        for (ReplicatedVolume listed :
+                new DatastoreArbiter(store, permits, node).list().volumes()) {
             store.change(listed.name(), volume -> volume.with(volume.record().revoking(node)));
         }
     }
@@ -101,7 +112,7 @@ public final class VolumeService implements ServerComponent, NodeCopies {
     }
 
     private void serveNode(SupervisorCaller caller, Exchange exchange) throws IOException {
-        Arbiter arbiter = new DatastoreArbiter(store, Objects.requireNonNull(caller.nodeName()));
+        Arbiter arbiter = new DatastoreArbiter(store, permits, Objects.requireNonNull(caller.nodeName()));
         if (exchange.method().equals("GET")) {
             respond(exchange, arbiter.list());
             return;

@@ -6,15 +6,23 @@ import io.kvorum.replication.DeviceState.Link;
 import io.kvorum.replication.ReplicatedVolume;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Expands, fills and verifies a copy while its plan has nothing to do. Used by the copy's worker only. */
+/** Expands, fills, verifies and repairs a copy while its plan has nothing to do. Used by the copy's worker only. */
 final class CopyMaintenance {
+    private static final Logger LOG = LoggerFactory.getLogger(CopyMaintenance.class);
+    /** A failing disk must not keep an application restarting. */
+    private static final Duration REPAIR_INTERVAL = Duration.ofMinutes(10);
+
     private final DrbdHost host;
     private final DrbdDevice device;
     private final VolumeFileSystem fileSystem;
     private final Operations operations;
     private long storageBytes;
+    private long repairedNanos = System.nanoTime() - REPAIR_INTERVAL.toNanos();
     private volatile long fileSystemBytes;
     private volatile boolean isFilled;
     /** The verification that this process has started, and the epoch at that time; a disconnection ends both. */
@@ -58,6 +66,10 @@ final class CopyMaintenance {
         if (!isMounted) {
             return;
         }
+        if (fileSystem.hasErrors()) {
+            repair();
+            return;
+        }
         CopyReport.Results done = results(volume.ownerReport().results());
         if (!volume.spec().source().isEmpty() && !done.filled()) {
             operations.start("migrate", () -> {
@@ -73,6 +85,16 @@ final class CopyMaintenance {
         }
         if (volume.record().isRedundant() && status.state().link() == Link.CONNECTED) {
             verify(volume, status);
+        }
+    }
+
+    private void repair() {
+        if (!operations.isBusy() && System.nanoTime() - repairedNanos >= REPAIR_INTERVAL.toNanos()) {
+            repairedNanos = System.nanoTime();
+            LOG.atError()
+                    .addKeyValue("volume", fileSystem.volume())
+                    .log("a replicated volume has a file system error; stopping its containers to check it");
+            operations.start("repair", fileSystem::release);
         }
     }
 

@@ -116,7 +116,7 @@ final class CopyWorker implements AutoCloseable {
             records.report(report);
             unreportedProgress.reset();
         }
-        if (outcome.awaitsOwner()) {
+        if (outcome.awaitsOtherCopy()) {
             isOutdated.set(true);
         }
         return outcome.isSettled();

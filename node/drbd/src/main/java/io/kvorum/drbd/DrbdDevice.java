@@ -220,6 +220,10 @@ final class DrbdDevice {
         return Files.exists(runtime.resolve("lost-link"));
     }
 
+    void forgetLostLink() throws IOException {
+        Files.deleteIfExists(runtime.resolve("lost-link"));
+    }
+
     boolean isNoted(long count) throws IOException {
         return count == 0 || Files.readString(runtime.resolve("noted")).equals(Long.toString(count));
     }

@@ -27,7 +27,7 @@ final class DrbdModule {
             var _ = HostPrograms.quick("modprobe", "drbd").run();
         }
         if (!Files.exists(DeviceStatus.FILE)) {
-            return "the kernel module drbd is missing; install linux-modules-extra-$(uname -r) on Ubuntu, linux-image-amd64 or linux-image-arm64 on Debian, or ELRepo's kmod-drbd84 on RHEL";
+            return "the kernel module drbd is missing; install linux-image-generic or linux-modules-extra-FLAVOUR on Ubuntu, linux-image-amd64 or linux-image-arm64 on Debian, or ELRepo's kmod-drbd84 on RHEL";
         }
         if (!Files.readString(DeviceStatus.FILE).startsWith("version: 8.4.")) {
             return "the loaded module drbd is not version 8.4; remove the DRBD 9 package to use the kernel's own module";

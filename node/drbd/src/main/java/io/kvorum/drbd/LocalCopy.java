@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 final class LocalCopy {
     private static final Logger LOG = LoggerFactory.getLogger(LocalCopy.class);
     /** The owner notices a lost link up to a ping interval later than its peer, and should win if it is alive. */
-    private static final Duration OWNER_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration OWNER_TIMEOUT = Duration.ofMillis(1500);
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
     /** Longer than a leader election. After it, the pods may have been replaced, and must not serve cached data. */
@@ -62,7 +62,7 @@ final class LocalCopy {
     private record Repetition(int count, long nextNanos) {}
 
     /** @param isSettled true if nothing happens before the record or the device changes */
-    record Outcome(CopyReport report, boolean isSettled, boolean awaitsOwner) {}
+    record Outcome(CopyReport report, boolean isSettled, boolean awaitsOtherCopy) {}
 
     private record Observation(CopyPlan plan, @Nullable DeviceState state, long resynchronizations) {}
 
@@ -83,7 +83,7 @@ final class LocalCopy {
     /** Runs the checks that need no arbiter. */
     void checkDevice() throws IOException {
         Optional<DeviceStatus> status = device.status();
-        recovery.request().observe(status.orElse(null));
+        recovery.observe(status.orElse(null));
         checkIsolation(status.map(DeviceStatus::state));
     }
 
@@ -119,9 +119,10 @@ final class LocalCopy {
         if (status != null
                 && recovery.isRebootDue()
                 && HungRequest.survivesReboot(volume.record(), self, status.state())) {
-            // A server without a quorum still serves reads, so only a transition shows that the volume can start again.
-            if (records.request(Transition.CONFIRM)) {
+            if (records.requestReboot()) {
                 recovery.reboot();
+            } else {
+                recovery.postpone();
             }
         } else if (!step.equals(CopyStep.WAIT)) {
             take(step, seen, volume);
@@ -133,21 +134,25 @@ final class LocalCopy {
                 && self.isCurrent()
                 && status != null
                 && !status.state().isConnected();
+        boolean awaitsPeer = plan.facts().contains(Fact.PEER_UNCONFIRMED)
+                && status != null
+                && status.state().isSynchronized();
+        boolean isDamaged = plan.facts().contains(Fact.MOUNTED) && fileSystem.hasErrors();
         HungRequest hung = recovery.request();
         boolean isSettled = step.equals(CopyStep.WAIT)
                 && hung.state() == HungRequest.State.NONE
                 && !awaitsOwner
-                && !(plan.facts().contains(Fact.PEER_UNCONFIRMED)
-                        && status != null
-                        && status.state().isSynchronized())
+                && !awaitsPeer
                 && !operations.hasFailures()
                 && (isPublished || !plan.facts().contains(Fact.MOUNTED));
         var report = new CopyReport(
-                hung.isHung() ? Activity.HUNG : activity(seen),
+                hung.isHung() ? Activity.HUNG : isDamaged ? Activity.STOPPED : activity(seen),
                 status == null ? 0 : status.percent(),
-                hung.isHung() ? recovery.problem() : operations.problem(),
+                hung.isHung()
+                        ? recovery.problem(plan.isOwner())
+                        : isDamaged ? "the file system is read-only after an error; see dmesg" : operations.problem(),
                 maintenance.results(volume.report(self.id()).results()));
-        return new Outcome(report, isSettled, awaitsOwner);
+        return new Outcome(report, isSettled, awaitsOwner || awaitsPeer);
     }
 
     private Observation observe(ReplicatedVolume volume, Copy self, @Nullable DeviceState state, boolean isBusy)

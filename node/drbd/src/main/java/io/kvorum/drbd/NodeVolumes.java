@@ -177,7 +177,15 @@ public final class NodeVolumes implements AutoCloseable {
                 .map(entry -> entry.getKey().path().toString())
                 .sorted()
                 .toList();
-        String text = ReplicationJson.write(new NodeStorage(reason, free, orphans));
+        String text = ReplicationJson.write(new NodeStorage(
+                reason,
+                free,
+                orphans,
+                workers.isEmpty()
+                        ? null
+                        : InstalledKernels.OF_HOST
+                                .newestWithoutDrbd(System.getProperty("os.version"))
+                                .orElse(null)));
         if (!host.nodes()
                 .apply(host.node())
                 .flatMap(node -> VolumeAnnotations.of(node, NodeStorage.ANNOTATION))

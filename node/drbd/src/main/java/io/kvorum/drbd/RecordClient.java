@@ -40,19 +40,25 @@ final class RecordClient {
     }
 
     void refresh() throws IOException {
-        send(null, null);
+        send(null, null, false);
     }
 
     boolean request(Transition transition) throws IOException {
-        return send(transition, null);
+        return send(transition, null, false);
+    }
+
+    /** A server without a quorum still serves reads, so only a transition shows that the volume can start again. */
+    boolean requestReboot() throws IOException {
+        return send(Transition.CONFIRM, null, true);
     }
 
     void report(CopyReport report) throws IOException {
-        send(null, report);
+        send(null, report, false);
     }
 
     /** Every request has the stored record, so no response is older than that. A copy whose directory is lost gets no new one. */
-    private boolean send(@Nullable Transition transition, @Nullable CopyReport report) throws IOException {
+    private boolean send(@Nullable Transition transition, @Nullable CopyReport report, boolean reboots)
+            throws IOException {
         long epoch = volume().map(volume -> volume.record().epoch()).orElse(0L);
         last = arbiter.send(new Arbiter.Request(
                 copy.volume(),
@@ -61,7 +67,8 @@ final class RecordClient {
                 transition,
                 stored == null ? null : stored.record(),
                 signature,
-                report));
+                report,
+                reboots));
         ReplicatedVolume volume = last.volume();
         if (volume != null
                 && !volume.record().isRecovering()

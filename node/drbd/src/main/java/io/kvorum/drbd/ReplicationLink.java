@@ -85,8 +85,8 @@ record ReplicationLink(InetAddress local, InetAddress remote, int port, String s
                         Field.CHECKSUMS_AFTER_CRASH_ONLY.of(true),
                         Field.PROTOCOL.of(protocolC),
                         Field.CONNECT_SECONDS.of(3),
-                        Field.PING_SECONDS.of(2),
-                        Field.PING_TIMEOUT_TENTHS.of(20),
+                        Field.PING_SECONDS.of(1),
+                        Field.PING_TIMEOUT_TENTHS.of(15),
                         Field.DISCARD_MY_DATA.of(discardsData)));
         try (KernelSocket socket = KernelSocket.forNetlink(NETLINK_GENERIC)) {
             int result = call(socket, family(socket), CONNECT, request).getInt(HEADER_BYTES + 4);

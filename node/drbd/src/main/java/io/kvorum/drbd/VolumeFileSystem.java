@@ -6,13 +6,18 @@ import io.kvorum.process.Command;
 import io.kvorum.replication.VolumePaths;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 
 /** The ext4 file system on a DRBD device. Only child processes access it, because a thread that waits for frozen I/O keeps a process from exiting. */
 record VolumeFileSystem(String volume, DrbdDevice device) {
     /** The lowest exit status of e2fsck with which errors remain. */
     private static final int UNCORRECTED = 4;
+
+    private static final Duration RELEASE_LIMIT = Duration.ofSeconds(30);
 
     private static final String FILL = """
             cd "$2"
@@ -32,6 +37,30 @@ record VolumeFileSystem(String volume, DrbdDevice device) {
     boolean isMounted() throws IOException {
         return users().hostMounts().stream()
                 .anyMatch(mount -> mount.point().equals(mountPoint().toString()));
+    }
+
+    /** Returns true if ext4 has recorded an error, after which it is read-only. */
+    boolean hasErrors() throws IOException {
+        try {
+            return !Files.readString(Path.of("/sys/fs/ext4/drbd%d/errors_count".formatted(device.minor())))
+                    .strip()
+                    .equals("0");
+        } catch (NoSuchFileException _) {
+            return false;
+        }
+    }
+
+    /** Ends all use of the file system, so that the next {@link #mount} checks it. */
+    void release() throws IOException {
+        unmount();
+        users().kill();
+        long start = System.nanoTime();
+        while (BlockDevices.isHeld(device.path())) {
+            if (System.nanoTime() - start > RELEASE_LIMIT.toNanos()) {
+                throw new IOException("a process on the host still uses %s".formatted(device.path()));
+            }
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+        }
     }
 
     /** @param isEmpty false if a restore or migration creates the pods' directory */

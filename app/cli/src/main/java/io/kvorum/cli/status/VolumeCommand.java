@@ -2,10 +2,13 @@ package io.kvorum.cli.status;
 
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.cli.options.OutputFormat;
+import io.kvorum.drbd.IrreplaceableCopies;
+import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.model.OperatorError;
 import io.kvorum.server.host.Logging;
 import io.kvorum.volumes.VolumeClient;
 import io.kvorum.volumes.VolumeStatus;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Path;
@@ -31,7 +34,8 @@ import tools.jackson.databind.JsonNode;
             VolumeCommand.ListVolumes.class,
             VolumeCommand.Verify.class,
             VolumeCommand.Promote.class,
-            VolumeCommand.Migrate.class
+            VolumeCommand.Migrate.class,
+            VolumeCommand.CheckHost.class
         })
 public final class VolumeCommand implements Runnable {
     private static final String CLAIM = "The claim as NAMESPACE/NAME, or its PersistentVolume";
@@ -181,6 +185,32 @@ public final class VolumeCommand implements Runnable {
                     storageClass);
             out.printf(
                     "  kubectl patch pv %s -p '{\"spec\":{\"persistentVolumeReclaimPolicy\":\"Delete\"}}'%n", previous);
+        }
+    }
+
+    /** {@code volume check-host}, which the uninstall script runs. */
+    @Command(
+            name = "check-host",
+            mixinStandardHelpOptions = true,
+            description = "Fail if this host may have the only current copy of a volume. Needs no server.")
+    static final class CheckHost implements Callable<Integer> {
+        @Option(
+                names = {"-d", "--data-dir"},
+                defaultValue = NodeSettings.DATA_DIR,
+                description = "Data directory (default: ${DEFAULT-VALUE})")
+        private Path dataDirectory;
+
+        @Override
+        public Integer call() throws IOException {
+            Logging.start(false);
+            List<String> volumes =
+                    IrreplaceableCopies.in(NodePaths.under(dataDirectory).replicatedVolumes());
+            if (!volumes.isEmpty()) {
+                throw new OperatorError(
+                        "this host may have the only current copy of %s; wait until k3s volume list shows Healthy"
+                                .formatted(String.join(", ", volumes)));
+            }
+            return 0;
         }
     }
 }

@@ -10,6 +10,7 @@ import io.kvorum.status.monitor.ProblemMetric;
 import io.kvorum.supervisor.ServerComponent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +21,10 @@ public final class HealthComponents {
     private HealthComponents() {}
 
     /** @param datastore null for embedded etcd */
-    public static List<ServerComponent> create(ServerContext context, @Nullable SelectedDatastore datastore) {
+    public static List<ServerComponent> create(
+            ServerContext context, @Nullable SelectedDatastore datastore, Consumer<StatusService> onStatus) {
         StatusService status = StatusStartup.create(context, datastore);
+        onStatus.accept(status);
         List<ServerComponent> components = new ArrayList<>(List.of(status));
         var history = new HealthHistory(context.config().serverDirectory().resolve("health-history"));
         components.add(new HealthMonitor(status, history, new ProblemMetric(context.metrics())));

@@ -198,6 +198,10 @@ class VolumeLifecycleTest {
         site.awaitState("default/copy", "Healthy");
         assertThat(List.of(site.inVolume("default/files", "cat file"), site.inVolume("default/copy", "cat file")))
                 .containsOnly("saved");
+        assertThat(site.on(
+                        site.volume("default/files").at("/copies/0/node").asString(),
+                        "cat %s/storage/.replaced/default_files_*/file".formatted(GuestSite.DATA)))
+                .isEqualTo("changed");
         site.run("kubectl delete pvc files copy");
         site.until("the deletion of both volumes", () -> site.volumes().size() == 1);
         assertThat(site.on("h2", "ls -d %s/pvc-*".formatted(GuestSite.COPIES))).hasLineCount(1);
@@ -257,6 +261,19 @@ class VolumeLifecycleTest {
     }
 
     @Test
+    @Order(7)
+    void aFileSystemErrorIsRepaired() {
+        String owner = site.owner();
+        site.on(
+                owner,
+                "echo test >/sys/fs/ext4/drbd17000/trigger_fs_error; ! grep -qx 0 /sys/fs/ext4/drbd17000/errors_count");
+
+        site.await(owner, "grep -x 0 /sys/fs/ext4/drbd17000/errors_count");
+        assertIntact();
+        List.of("h2", "h3").forEach(host -> site.on(host, "kvorum volume check-host"));
+    }
+
+    @Test
     @Order(8)
     void oneCopyAfterASiteOutageNeedsACommandAndThenGetsANewPeer() {
         String owner = site.owner();
@@ -271,6 +288,8 @@ class VolumeLifecycleTest {
         String promote = "k3s volume promote %s --node %s".formatted(CLAIM, owner);
 
         assertThat(site.failure(promote)).contains("only if its disk failed", "--accept-data-loss");
+        assertThat(site.attempt(owner, "kvorum volume check-host").expectFailure())
+                .contains("only current copy");
         site.run(promote + " --accept-data-loss");
 
         assertIntact();
