@@ -130,6 +130,10 @@ record ClaimMigration(StorageContext context, InstantSource clock) {
         return PersistentVolumes.forClaim(targetName(old), claim, settings.storageClass())
                 .editMetadata()
                 .addToAnnotations(ReplicatedVolume.FILL_ON, nodeOf(old))
+                .addToAnnotations(
+                        VolumeAnnotations.DATA_ORIGIN,
+                        VolumeAnnotations.of(old, VolumeAnnotations.DATA_ORIGIN)
+                                .orElse(old.getMetadata().getName()))
                 .endMetadata()
                 .editSpec()
                 .withPersistentVolumeReclaimPolicy("Delete")

@@ -271,7 +271,7 @@ final class TokenCommand implements Runnable {
                     .getOut()
                     .println(
                             "Token rotated; the new token is in server/token on every server. Nodes that have already joined "
-                                    + "need no restart.");
+                                    + "need no restart.\nOnly the new token opens the backups. Store it away from the site, and then run: k3s backup confirm-token");
             return 0;
         }
     }

@@ -9,6 +9,7 @@ import io.kvorum.membership.ClusterMembership;
 import io.kvorum.model.UrlHost;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
+import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.Trust;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.node.KubeletStartup;
@@ -60,6 +61,7 @@ record BackupStartup(ServerConfig config, ServerCertificates certificates, Serve
                 api::summaries,
                 () -> Server.client("k3s-backup", api, identity),
                 membership::otherFullServers,
+                ServerToken.hash(certificates.serverCaPem()),
                 api.revokedNodes()::holder,
                 () -> Trust.forServers(certificates.serverAuthorities(), identity),
                 clock);

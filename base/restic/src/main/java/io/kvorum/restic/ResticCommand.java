@@ -46,6 +46,7 @@ public final class ResticCommand {
     private List<String> launcher;
     private Consumer<JsonNode> messages = _ -> {};
     private Runnable check = () -> {};
+    private Consumer<String> lines = line -> parse(line).ifPresent(message -> messages.accept(message));
     private String input = "";
     private int niceness = 10;
     private boolean retriesCrash;
@@ -76,6 +77,12 @@ public final class ResticCommand {
     /** Passes each line of JSON in restic's output to the listener, which must not block. */
     public ResticCommand onMessage(Consumer<JsonNode> listener) {
         messages = listener;
+        return this;
+    }
+
+    /** Passes each line of the output to the listener instead. */
+    public ResticCommand onLine(Consumer<String> listener) {
+        lines = listener;
         return this;
     }
 
@@ -122,12 +129,11 @@ public final class ResticCommand {
 
     private void runOnce() throws IOException, InterruptedException {
         try (var gateway = new RestGateway(restic.files())) {
-            Command.Outcome outcome =
-                    command(gateway).stream(line -> parse(line).ifPresent(messages), () -> {
-                        gateway.requireAvailable();
-                        DiskReserve.MINIMUM.require(restic.scratch(), 0);
-                        check.run();
-                    });
+            Command.Outcome outcome = command(gateway).stream(lines, () -> {
+                gateway.requireAvailable();
+                DiskReserve.MINIMUM.require(restic.scratch(), 0);
+                check.run();
+            });
             if (!outcome.succeeded()) {
                 gateway.requireAvailable();
                 throw new ResticFailed(arguments.getFirst(), outcome.exitCode(), firstErrors(outcome.errors()));

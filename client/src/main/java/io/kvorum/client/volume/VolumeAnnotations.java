@@ -5,6 +5,9 @@ import java.util.Optional;
 
 /** The annotations with which the volume binder, the scheduler and provisioners coordinate. */
 public final class VolumeAnnotations {
+    /** The volume whose data a restore or migration has put into this one. */
+    public static final String DATA_ORIGIN = "kvorum.io/data-origin";
+
     /** The PersistentVolumeClaim annotation that names the node selected for the claim's pod. */
     public static final String SELECTED_NODE = "volume.kubernetes.io/selected-node";
 

@@ -3,16 +3,22 @@ package io.kvorum.backups;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.backups.repository.BackupCatalogue;
+import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.BackupKeys;
 import io.kvorum.backups.repository.BackupManifest;
+import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.repository.RepositorySetup;
 import io.kvorum.backups.restore.RestoreQueue;
+import io.kvorum.backups.state.ConfirmedLosses;
 import io.kvorum.backups.state.SharedRecord;
 import io.kvorum.backups.state.TargetState;
+import io.kvorum.backups.state.TokenConfirmation;
+import io.kvorum.backups.state.WriterRecord;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.backups.storage.Targets;
 import io.kvorum.certificates.BackupKeyRecord;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 
 /** The components that all backup operations of one server share. Thread-safe. */
@@ -32,6 +38,27 @@ record BackupContext(
     BackupCatalogue open(BackupTarget target) throws IOException, InterruptedException {
         BackupKeys keys = keys();
         return BackupCatalogue.read(targets.open(target), keys, manifests);
+    }
+
+    BackupHistory history(BackupCatalogue catalogue) throws IOException {
+        WriterRecord writer = WriterRecord.current(server.store());
+        return BackupHistory.of(catalogue.backupsOf(server.clusterId()), writer.id(), writer.base(), server.now())
+                .withConfirmed(ConfirmedLosses.in(server.store()).read().ids());
+    }
+
+    /** Returns the losses in any target that the operator has not confirmed. Needs no quorum. */
+    List<DataLoss> openLosses() {
+        List<DataLoss> all = settings.targets().stream()
+                .flatMap(target -> state(target).peek().losses().stream())
+                .toList();
+        List<String> confirmed = all.isEmpty()
+                ? List.of()
+                : ConfirmedLosses.in(server.store()).peek().ids();
+        return all.stream().filter(loss -> !confirmed.contains(loss.id())).toList();
+    }
+
+    TokenConfirmation tokenConfirmation() {
+        return new TokenConfirmation(server.store());
     }
 
     SharedRecord<TargetState> state(BackupTarget target) {

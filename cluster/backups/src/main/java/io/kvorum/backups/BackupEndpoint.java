@@ -2,11 +2,14 @@ package io.kvorum.backups;
 
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupManifest;
+import io.kvorum.backups.repository.DataLoss;
+import io.kvorum.backups.restore.CopySelector;
 import io.kvorum.backups.restore.RestoreOrder;
 import io.kvorum.backups.restore.RestorePlanner;
 import io.kvorum.backups.restore.RestoreRequest;
 import io.kvorum.backups.restore.Restores;
 import io.kvorum.backups.state.ClusterLock;
+import io.kvorum.backups.state.ConfirmedLosses;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
@@ -18,7 +21,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
@@ -72,6 +74,9 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
         if (!name.matches("([A-Za-z0-9][\\w.-]{0,150})?")) {
             throw new BackupFailed("a name must consist of letters, digits, \"-\", \"_\" and \".\"");
         }
+        if (context.settings().isDrill() && request.operation().matches("save|prune.*")) {
+            throw new BackupFailed("this cluster is a restore drill, and only reads the target");
+        }
         boolean isDryRun = request.dryRun();
         return switch (request.operation()) {
             case "list" -> onEach(targets, name, progress, each -> each.list(name));
@@ -85,26 +90,14 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
                         () -> onEach(targets, "", progress, each -> each.save(full, BackupManifest.ON_DEMAND)));
             }
             case "verify" -> lock.call(progress, () -> onEach(targets, name, progress, each -> each.verify(name)));
-            case "prune" ->
-                lock.call(
-                        progress,
-                        () -> onEach(
-                                targets,
-                                name,
-                                progress,
-                                each -> each.prune(
-                                        name,
-                                        Objects.requireNonNullElse(
-                                                request.retention(),
-                                                context.settings().retention()),
-                                        isDryRun)));
-            case "restore" ->
-                restore(
-                        Optional.ofNullable(request.order())
-                                .orElseThrow(() -> new BackupFailed("the request names no volume")),
-                        targets,
-                        isDryRun,
-                        progress);
+            case "prune", "prune-other-writers" ->
+                lock.call(progress, () -> onEach(targets, name, progress, each -> each.prune(request)));
+            case "confirm-token" -> {
+                context.tokenConfirmation().confirm(context.server().password().get());
+                yield result("backups", List.of(), List.of());
+            }
+            case "confirm-loss" -> confirmLoss(order(request).claims());
+            case "restore" -> restore(order(request), targets, isDryRun, progress);
             case "cancel" ->
                 result(
                         "restores",
@@ -114,6 +107,25 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
                         List.of());
             default -> throw new BackupFailed("unknown operation");
         };
+    }
+
+    private static RestoreOrder order(BackupRequest request) {
+        return Optional.ofNullable(request.order()).orElseThrow(() -> new BackupFailed("the request names no volume"));
+    }
+
+    private ObjectNode confirmLoss(List<String> claims) {
+        List<DataLoss> losses = context.openLosses().stream()
+                .filter(loss -> claims.contains(loss.claim()))
+                .toList();
+        ConfirmedLosses.in(context.server().store()).update(confirmed -> confirmed.with(losses));
+        return result(
+                "backups",
+                List.of(),
+                claims.stream()
+                        .filter(claim ->
+                                losses.stream().noneMatch(loss -> loss.claim().equals(claim)))
+                        .map("no loss of data is reported for %s"::formatted)
+                        .toList());
     }
 
     private ObjectNode onEach(
@@ -137,33 +149,33 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
             throws IOException, InterruptedException {
         RestorePlanner.Plan plan;
         try (var opened = new ShutdownStack()) {
-            List<BackupCatalogue> catalogues = new ArrayList<>();
+            List<CopySelector.Target> sources = new ArrayList<>();
             for (BackupTarget target : targets) {
                 try {
-                    catalogues.add(opened.started("backup target", context.open(target)));
-                    catalogues.getLast().problems().forEach(progress);
+                    BackupCatalogue catalogue = opened.started("backup target", context.open(target));
+                    catalogue.problems().forEach(progress);
+                    sources.add(CopySelector.Target.of(catalogue, context.history(catalogue)));
                 } catch (IOException | RuntimeException e) { // Another target may have the data.
                     progress.accept("skipping %s: %s".formatted(target, BackupFailed.describe(e)));
                 }
             }
-            if (catalogues.isEmpty()) {
+            if (sources.isEmpty()) {
                 throw new BackupFailed("no backup target is available");
             }
             plan = new RestorePlanner(
-                            order,
-                            catalogues,
-                            context.server().clusterId(),
-                            context.site(),
-                            context.server().api())
+                            order, sources, context.site(), context.server().api())
                     .plan();
         }
+        plan.notes().forEach(progress);
+        List<RestoreRequest> requests = plan.requests();
         if (!isDryRun) {
-            plan.problems().addAll(restores.run(plan.requests(), progress));
+            requests.forEach(request -> progress.accept(request.planLine()));
+            Restores.Outcome outcome = restores.run(requests, progress);
+            plan.problems().addAll(outcome.problems());
+            requests = outcome.requests();
         }
         return result(
-                "restores",
-                plan.requests().stream().map(RestoreRequest::describe).toList(),
-                plan.problems());
+                "restores", requests.stream().map(RestoreRequest::describe).toList(), plan.problems());
     }
 
     static ObjectNode result(String field, List<ObjectNode> items, List<String> problems) {

@@ -1,6 +1,8 @@
 package io.kvorum.backups;
 
 import io.kvorum.backups.node.LocalVolume;
+import io.kvorum.backups.repository.DataLoss;
+import io.kvorum.backups.restore.LeftDirectories;
 import io.kvorum.backups.state.TargetState;
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
@@ -39,6 +41,7 @@ final class BackupHealth {
     BackupHealth(BackupContext context) {
         this.context = context;
         this.interval = context.settings().targets().isEmpty()
+                        || context.settings().isDrill()
                 ? Optional.empty()
                 : context.settings()
                         .schedule()
@@ -71,6 +74,14 @@ final class BackupHealth {
         var status = new BackupStatus(
                 targets,
                 volumes.stream().map(volume -> summary(volume, states.values())).toList());
+        problems.addAll(dataProblems());
+        if (context.settings().isDrill()) {
+            problems.add(
+                    ProblemKind.RESTORE_DRILL.of(
+                            "",
+                            "This cluster is a restore drill: it saves no backups, sends no notifications and has no virtual IP."));
+            return new BackupStatus.Report(status, problems);
+        }
         List<String> missing = status.claimsWithoutBackup();
         if (!missing.isEmpty()) {
             problems.add(ProblemKind.VOLUME_BACKUP_MISSING.of(
@@ -78,6 +89,52 @@ final class BackupHealth {
                     "Volumes without a backup lose their data if their disk fails: %s.".formatted(firstOf(missing))));
         }
         return new BackupStatus.Report(status, problems);
+    }
+
+    private List<HealthProblem> dataProblems() throws IOException {
+        List<HealthProblem> problems = new ArrayList<>();
+        addIfAny(
+                problems,
+                ProblemKind.VOLUME_NOT_SAVED,
+                "Backups do not save the kind of volume that these claims have: %s.",
+                context.site().unsavedClaims().stream());
+        if (context.settings().targets().isEmpty()) {
+            return problems;
+        }
+        List<DataLoss> losses = context.openLosses();
+        addIfAny(
+                problems,
+                ProblemKind.VOLUME_DATA_LOST,
+                "New backups lack data: %s.",
+                losses.stream()
+                        .filter(loss -> loss.kind() != DataLoss.Kind.VANISHED)
+                        .map(DataLoss::describe));
+        addIfAny(
+                problems,
+                ProblemKind.DELETED_VOLUME_KEPT,
+                "Backups are kept beyond the retention: %s.",
+                losses.stream()
+                        .filter(loss -> loss.kind() == DataLoss.Kind.VANISHED)
+                        .map(DataLoss::describe));
+        addIfAny(
+                problems,
+                ProblemKind.VOLUME_DIRECTORY_LEFT,
+                "Restored volumes have left directories that may have newer data: %s.",
+                LeftDirectories.in(context.server().store()).peek().entries().stream()
+                        .filter(LeftDirectories.Entry::hasData)
+                        .map(left -> "%s on %s".formatted(left.volume().path(), left.node())));
+        if (context.tokenConfirmation().isOutdated(context.server().password().get())) {
+            problems.add(ProblemKind.TOKEN_COPY_OUTDATED.of(
+                    "", "The token was rotated, and only the new one opens the backups."));
+        }
+        return problems;
+    }
+
+    private static void addIfAny(List<HealthProblem> problems, ProblemKind kind, String message, Stream<String> items) {
+        List<String> all = items.distinct().toList();
+        if (!all.isEmpty()) {
+            problems.add(kind.of("", message.formatted(firstOf(all))));
+        }
     }
 
     static List<HealthProblem> problems(
@@ -94,6 +151,12 @@ final class BackupHealth {
                     target,
                     "The restore test of the backup in %s failed: %s."
                             .formatted(target, state.test().error())));
+        }
+        if (!state.otherWriter().isEmpty()) {
+            problems.add(ProblemKind.BACKUP_SECOND_WRITER.of(
+                    target,
+                    "Another copy of this cluster writes to %s; its newest backup is %s."
+                            .formatted(target, state.otherWriter())));
         }
         Predicate<Instant> isOld =
                 time -> maxAge.filter(age -> Duration.between(time, now).abs().compareTo(age) > 0)
@@ -128,7 +191,9 @@ final class BackupHealth {
                                                 .formatted(
                                                         request.source().target(),
                                                         request.node().isEmpty()
-                                                                ? "a node that is not selected yet"
+                                                                ? "%s; if that node will not return, delete it"
+                                                                        .formatted(request.destination()
+                                                                                .node())
                                                                 : request.node())))
                 .toList();
         return waiting.isEmpty()

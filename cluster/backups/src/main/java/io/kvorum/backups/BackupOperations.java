@@ -1,6 +1,7 @@
 package io.kvorum.backups;
 
 import io.kvorum.backups.repository.BackupCatalogue;
+import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.BackupPruner;
 import io.kvorum.backups.repository.BackupRetention;
@@ -25,6 +26,9 @@ import org.slf4j.LoggerFactory;
 record BackupOperations(BackupContext context, BackupTarget target, Consumer<String> progress) {
     private static final Logger LOG = LoggerFactory.getLogger(BackupOperations.class);
 
+    /** A target with less space may reject any upload. */
+    private static final long FULL_BYTES = 64L << 20;
+
     /** The backups that an operation has saved, found, verified or deleted, and its problems. */
     record Outcome(List<BackupManifest> backups, List<String> problems) {}
 
@@ -45,16 +49,24 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
 
     Outcome save(String name, long slot) throws InterruptedException {
         Outcome result = attempt((catalogue, outcome) -> {
+            makeRoom(catalogue);
             var run = new BackupRun(context, catalogue, progress);
             BackupManifest saved = run.save(name, slot);
             outcome.backups().add(saved);
             outcome.problems().addAll(run.problems());
+            BackupHistory history = context.history(catalogue);
+            // An on-demand backup satisfies the schedule too.
+            Optional<Long> done = context.settings()
+                    .schedule()
+                    .map(times -> BackupSchedule.slot(times, saved.time()))
+                    .filter(_ -> run.problems().isEmpty());
             context.state(target)
-                    .update(state ->
-                            afterSave(state, catalogue, saved, run.problems().isEmpty()));
+                    .update(state -> withCopies(state, history)
+                            .withSlot(done.orElse(state.slot()))
+                            .withMark(catalogue.keys().mark()));
             outcome.problems()
-                    .addAll(pruner(catalogue)
-                            .delete(expired(catalogue, context.settings().retention()), saved.cluster(), false));
+                    .addAll(delete(
+                            catalogue, expired(history, context.settings().retention()), false));
         });
         context.state(target).update(state -> state.attempted(context.server().now(), result.problems()));
         if (result.problems().isEmpty()) {
@@ -71,33 +83,53 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
         return result;
     }
 
-    private TargetState afterSave(
-            TargetState state, BackupCatalogue catalogue, BackupManifest saved, boolean isComplete) {
+    /** After a failure on a full target, gives up the oldest backup that is kept only as a weekly or monthly one. */
+    private void makeRoom(BackupCatalogue catalogue) throws IOException, InterruptedException {
+        BackupRetention retention = context.settings().retention();
+        if (target.isS3()
+                || retention.equals(BackupRetention.ofCount(retention.count()))
+                || context.state(target).read().backup().failures() == 0
+                || catalogue.target().writable().stream().allMatch(location -> location.freeBytes() >= FULL_BYTES)) {
+            return;
+        }
+        List<BackupManifest> oldest =
+                expired(context.history(catalogue), BackupRetention.ofCount(retention.count())).reversed().stream()
+                        .limit(1)
+                        .toList();
+        if (!oldest.isEmpty()) {
+            LOG.atWarn()
+                    .addKeyValue("name", oldest.getFirst().name())
+                    .addKeyValue("subject", target)
+                    .log("the backup target is full; deleting its oldest backup");
+            delete(catalogue, oldest, true).forEach(progress);
+        }
+    }
+
+    private static TargetState withCopies(TargetState state, BackupHistory history) {
+        List<BackupManifest> line = history.line();
         Map<String, TargetState.Copy> copies = new TreeMap<>();
-        List<BackupManifest> backups = catalogue.backupsOf(saved.cluster());
-        for (SavedVolume volume : saved.volumes()) {
-            BackupRetention.newestWith(backups, volume.name(), SavedVolume::hasGoodData)
+        for (SavedVolume volume :
+                line.isEmpty() ? List.<SavedVolume>of() : line.getFirst().volumes()) {
+            BackupRetention.newestWith(line, volume.name(), SavedVolume::hasGoodData)
                     .flatMap(backup -> backup.volume(volume.name()))
                     .ifPresent(good -> copies.put(
                             good.name(),
                             new TargetState.Copy(good.time(), good.result().consistency())));
         }
-        // An on-demand backup satisfies the schedule too.
-        long slot = context.settings()
-                .schedule()
-                .map(times -> BackupSchedule.slot(times, saved.time()))
-                .filter(_ -> isComplete)
-                .orElse(state.slot());
-        return state.saved(saved.time(), copies)
-                .withSlot(slot)
-                .withMark(catalogue.keys().mark());
+        return state.saved(line.isEmpty() ? Instant.EPOCH : line.getFirst().time(), copies)
+                .with(history);
     }
 
     /** Makes the current token open the target. */
     Outcome replaceToken() throws InterruptedException {
         return attempt((catalogue, _) -> {
             for (Location location : catalogue.target().writable()) {
-                catalogue.repository(location).prepare(context.setup());
+                catalogue
+                        .repository(location)
+                        .prepare(
+                                context.setup(),
+                                context.history(catalogue),
+                                context.server().now());
             }
             context.state(target)
                     .update(state -> state.withMark(catalogue.keys().mark()));
@@ -109,9 +141,10 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
     Outcome verify(String name) throws InterruptedException {
         List<String> damaged = new ArrayList<>();
         Outcome result = attempt((catalogue, outcome) -> {
-            Optional<BackupManifest> backup = name.isEmpty()
-                    ? catalogue.backupsOf(context.server().clusterId()).stream().findFirst()
-                    : catalogue.named(name);
+            BackupHistory history = context.history(catalogue);
+            context.state(target).update(state -> state.with(history));
+            Optional<BackupManifest> backup =
+                    name.isEmpty() ? history.line().stream().findFirst() : catalogue.named(name);
             if (backup.isPresent()) {
                 BackupVerifier.Report report = new BackupVerifier(catalogue, progress).verify(backup.get());
                 outcome.backups().add(backup.get());
@@ -123,42 +156,60 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
             }
         });
         if (name.isEmpty() || !damaged.isEmpty()) {
-            context.state(target).update(state -> state.tested(context.server().now(), result.problems(), damaged));
+            context.state(target)
+                    .update(state -> state.tested(context.server().now(), result.problems())
+                            .withDamage(damaged));
         }
         return result;
     }
 
-    /** Deletes the named backup, or else those beyond the retention. */
-    Outcome prune(String name, int retention, boolean isDryRun) throws InterruptedException {
+    /** Deletes the backups that the request selects, or else those beyond the server's retention. */
+    Outcome prune(BackupRequest request) throws InterruptedException {
         return attempt((catalogue, outcome) -> {
-            outcome.backups()
-                    .addAll(
-                            name.isEmpty()
-                                    ? expired(catalogue, retention)
-                                    : catalogue.named(name).stream().toList());
-            if (!isDryRun && (name.isEmpty() || !outcome.backups().isEmpty())) {
-                String cluster = context.server().clusterId();
-                outcome.problems().addAll(pruner(catalogue).delete(outcome.backups(), cluster, true));
-                context.state(target)
-                        .update(state -> catalogue.backupsOf(cluster).stream()
-                                .findFirst()
-                                .map(newest -> afterSave(state, catalogue, newest, false)
-                                        .withMark(state.mark()))
-                                .orElse(state.saved(Instant.EPOCH, Map.of())));
+            outcome.backups().addAll(selectForPruning(request, catalogue));
+            if (!request.dryRun()
+                    && (request.name().isEmpty() || !outcome.backups().isEmpty())) {
+                outcome.problems().addAll(delete(catalogue, outcome.backups(), true));
+                BackupHistory history = context.history(catalogue);
+                context.state(target).update(state -> withCopies(state, history));
             }
         });
     }
 
-    private BackupPruner pruner(BackupCatalogue catalogue) {
-        return new BackupPruner(catalogue, context.state(target).read().damaged(), progress);
+    private List<BackupManifest> selectForPruning(BackupRequest request, BackupCatalogue catalogue) throws IOException {
+        if (!request.name().isEmpty()) {
+            return catalogue.named(request.name()).stream().toList();
+        }
+        BackupHistory history = context.history(catalogue);
+        if (request.operation().equals("prune-other-writers")) {
+            return history.rivals();
+        }
+        Integer count = request.retention();
+        return count == null
+                ? expired(history, context.settings().retention())
+                : BackupRetention.ofCount(count)
+                        .expired(history.managed(context.server().now()), neededForRestores());
     }
 
-    private List<BackupManifest> expired(BackupCatalogue catalogue, int retention) throws IOException {
-        List<String> needed = context.restores().read().waiting().stream()
+    private List<String> delete(BackupCatalogue catalogue, List<BackupManifest> backups, boolean isThorough)
+            throws IOException, InterruptedException {
+        var pruner = new BackupPruner(
+                catalogue,
+                context.state(target).read().damaged(),
+                context.history(catalogue).isAlone(context.server().now()),
+                progress);
+        List<String> problems = pruner.delete(backups, context.server().clusterId(), isThorough);
+        context.state(target).update(state -> state.withDamage(pruner.damaged()));
+        return problems;
+    }
+
+    private List<BackupManifest> expired(BackupHistory history, BackupRetention retention) {
+        return history.expired(retention, neededForRestores(), context.server().now());
+    }
+
+    private List<String> neededForRestores() {
+        return context.restores().read().waiting().stream()
                 .map(request -> request.source().backup())
-                .toList();
-        return BackupRetention.expired(catalogue.backupsOf(context.server().clusterId()), retention).stream()
-                .filter(backup -> !needed.contains(backup.name()))
                 .toList();
     }
 

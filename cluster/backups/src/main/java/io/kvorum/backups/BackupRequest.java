@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param target empty for all targets
  * @param retention null for the server's setting
- * @param order only for a restore
+ * @param order only for a restore, or for the claims whose loss is confirmed
  */
 @JsonInclude(Include.NON_NULL)
 public record BackupRequest(

@@ -86,6 +86,7 @@ final class BackupSchedule implements AutoCloseable {
         if (!keys.token().equals(context.server().password().get())) {
             keys = context.keys();
         }
+        context.tokenConfirmation().assumeIfFirst(keys.token());
         List<String> problems = new ArrayList<>();
         for (BackupTarget target : context.settings().targets()) {
             var operations = new BackupOperations(context, target, _ -> {});

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param content null if the datastore is external
  * @param password the server token's current password
  * @param client an in-process client for the node proxy
+ * @param caHash of the server CA
  * @param holders distinguishes the hosts that have had a node name
  * @param tls authenticates to other servers
  */
@@ -42,6 +43,7 @@ public record BackupServer(
         ObjectSource objects,
         Supplier<KubernetesClient> client,
         Supplier<List<String>> otherServers,
+        String caHash,
         UnaryOperator<String> holders,
         Supplier<SSLContext> tls,
         InstantSource clock) {

@@ -41,7 +41,8 @@ public final class Backups implements ServerComponent {
 
     public Backups(BackupSettings settings, BackupServer server, PrometheusRegistry metrics) {
         Path directory = server.snapshots().serverDirectory();
-        var host = new Targets.Host(server.name(), directory, server.programs(), directory.resolve("backup/tmp"));
+        var host = new Targets.Host(
+                server.name(), directory, server.programs(), directory.resolve("backup/tmp"), settings.isDrill());
         var targets = new Targets(
                 host,
                 settings.targets(),
@@ -122,7 +123,9 @@ public final class Backups implements ServerComponent {
     public void start() {
         if (!context.settings().targets().isEmpty()) {
             restores.start();
-            schedule.start();
+            if (!context.settings().isDrill()) {
+                schedule.start();
+            }
         }
     }
 

@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A target that a command reads with only the token, while no server runs. Not thread-safe. */
@@ -46,12 +45,12 @@ public final class OfflineTarget implements AutoCloseable {
     }
 
     /** See {@link SitePlan#of}. */
-    public SitePlan plan(String name, Map<String, String> nodes, boolean replaces) {
-        if (name.isEmpty() && !catalogue.problems().isEmpty()) {
+    public SitePlan plan(SitePlan.Order order) {
+        if (order.name().isEmpty() && !catalogue.problems().isEmpty()) {
             throw new BackupFailed("the newest backup is unknown, so name one from k3s backup list: "
                     + catalogue.problems().getFirst());
         }
-        return SitePlan.of(catalogue.target().target(), catalogue.backups(), name, nodes, replaces);
+        return SitePlan.of(catalogue.target().target(), catalogue.backups(), order);
     }
 
     public static ObjectNode describe(SitePlan plan) {

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.BackupRetention;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -50,8 +52,30 @@ class BackupRetentionTest {
         assertThat(expired(1, backup(2, 20), backup(1, 10, frozen("a")))).containsExactly("b1");
     }
 
+    @Test
+    void theDefaultKeepsAYearOfHistory() {
+        List<BackupManifest> kept = new ArrayList<>();
+        for (int sequence = 1; sequence <= 900; sequence++) {
+            kept.addFirst(new BackupManifest(
+                    1,
+                    "b" + sequence,
+                    "cluster",
+                    sequence,
+                    Samples.NOW.plus(Duration.ofHours(12L * sequence)),
+                    sequence,
+                    true,
+                    List.of(),
+                    null));
+            kept.removeAll(BackupRetention.DEFAULT.expired(kept, List.of()));
+        }
+        assertThat(kept).hasSizeBetween(26, 31);
+        assertThat(Duration.between(kept.getLast().time(), kept.getFirst().time())
+                        .toDays())
+                .isBetween(300L, 366L);
+    }
+
     private static List<String> expired(int count, BackupManifest... backups) {
-        return BackupRetention.expired(List.of(backups), count).stream()
+        return BackupRetention.ofCount(count).expired(List.of(backups), List.of()).stream()
                 .map(BackupManifest::name)
                 .toList();
     }

@@ -37,7 +37,7 @@ class BackupScheduleTest {
 
     @Test
     void theRestoreTestNeedsABackupAndRepeatsAtItsInterval() {
-        TargetState tested = SAVED.tested(NOW, List.of(), List.of());
+        TargetState tested = SAVED.tested(NOW, List.of());
 
         assertThat(BackupSchedule.isTestDue(TargetState.INITIAL, WEEK, NOW)).isFalse();
         assertThat(BackupSchedule.isTestDue(SAVED, Duration.ZERO, NOW)).isFalse();
@@ -48,7 +48,7 @@ class BackupScheduleTest {
 
     @Test
     void damageCausesABackupAndThenATest() {
-        TargetState damaged = SAVED.tested(NOW, List.of("damaged"), List.of("volumes/a"));
+        TargetState damaged = SAVED.tested(NOW, List.of("damaged")).withDamage(List.of("volumes/a"));
         Instant later = NOW.plusSeconds(60);
 
         assertThat(BackupSchedule.isBackupDue(damaged, SLOT, later)).isTrue();

@@ -17,7 +17,12 @@ final class Samples {
 
     static LocalVolume volume(String name) {
         return new LocalVolume(
-                new NodeJob.Volume(name, "shop", name, "/storage/" + name, false, 1), "h1", "{}", Map.of(), false, NOW);
+                new NodeJob.Volume(name, "shop", name, "/storage/" + name, false, 1, false),
+                "h1",
+                "{}",
+                Map.of(),
+                false,
+                NOW);
     }
 
     static SavedVolume frozen(String name) {
@@ -26,11 +31,12 @@ final class Samples {
                 "volumes/" + name,
                 "password",
                 NOW,
-                new VolumeResult(name, "a".repeat(64), VolumeResult.FROZEN, 1, 0, ""));
+                new VolumeResult(name, "a".repeat(64), VolumeResult.FROZEN, 1, 0, "", null, ""));
     }
 
     static SavedVolume inconsistent(String name) {
-        return frozen(name).with(new VolumeResult(name, "b".repeat(64), VolumeResult.LIVE, 1, 0, "the hook failed"));
+        return frozen(name)
+                .with(new VolumeResult(name, "b".repeat(64), VolumeResult.LIVE, 1, 0, "the hook failed", null, ""));
     }
 
     static SavedVolume failed(String name) {
@@ -39,6 +45,6 @@ final class Samples {
 
     static BackupManifest backup(int sequence, long slot, SavedVolume... volumes) {
         return new BackupManifest(
-                BackupManifest.FORMAT, "b" + sequence, "cluster", sequence, NOW, slot, true, List.of(volumes));
+                BackupManifest.FORMAT, "b" + sequence, "cluster", sequence, NOW, slot, true, List.of(volumes), null);
     }
 }

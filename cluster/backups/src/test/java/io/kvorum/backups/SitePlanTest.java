@@ -12,6 +12,7 @@ import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.restore.SitePlan;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.restic.job.NodeJob;
+import io.kvorum.restic.job.VolumeResult;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,38 @@ class SitePlanTest {
         assertThat(plan(BACKUPS, "", Map.of()).requests())
                 .extracting(request -> request.source().backup())
                 .containsExactly("b3", "b2", "b3");
+    }
+
+    @Test
+    void aNewerLiveCopyIsNamedAndCanBeSelected() {
+        assertThat(plan(BACKUPS, "", Map.of()).notes())
+                .singleElement()
+                .asString()
+                .contains("b3 has a newer copy of shop/b", "--allow-live");
+        assertThat(SitePlan.of(
+                                new BackupTarget("peers"),
+                                BACKUPS,
+                                new SitePlan.Order("", Map.of(), false, true, false, false))
+                        .requests())
+                .extracting(request -> request.source().backup())
+                .containsOnly("b3");
+    }
+
+    @Test
+    void withoutAPositionOnlyTheOriginalNodeKeepsItsData() {
+        VolumeResult saved = frozen("a").result();
+        assertThat(plan(BACKUPS, "", Map.of("h1", "h1"))
+                        .requests()
+                        .getFirst()
+                        .forNode(saved)
+                        .existing())
+                .isEqualTo(NodeJob.Existing.KEEP);
+        assertThat(plan(BACKUPS, "", Map.of("h1", "spare"))
+                        .requests()
+                        .getFirst()
+                        .forNode(saved)
+                        .existing())
+                .isEqualTo(NodeJob.Existing.REPLACE);
     }
 
     @Test
@@ -48,13 +81,14 @@ class SitePlanTest {
 
     @Test
     void aClusterInstalledAfterTheLossIsNotSelectedSilently() {
-        var empty = new BackupManifest(1, "b4", "other", 4, NOW, 40, true, List.of());
+        var empty = new BackupManifest(1, "b4", "other", 4, NOW, 40, true, List.of(), null);
 
         assertThatThrownBy(() -> plan(List.of(empty, BACKUPS.getFirst()), "", Map.of()))
                 .hasMessageContaining("several clusters");
     }
 
     private static SitePlan plan(List<BackupManifest> backups, String name, Map<String, String> nodes) {
-        return SitePlan.of(new BackupTarget("peers"), backups, name, nodes, false);
+        return SitePlan.of(
+                new BackupTarget("peers"), backups, new SitePlan.Order(name, nodes, false, false, false, false));
     }
 }

@@ -6,9 +6,13 @@ import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.job.NodeJob;
 import io.kvorum.restic.job.VolumeResult;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Saves volumes that share pods, all as of one point in time: a live pass over each, and then a final pass between the pods' hooks, or
@@ -29,21 +33,38 @@ final class GroupBackup {
         this.items = items;
     }
 
-    static List<VolumeResult> saveAll(JobContext context) throws InterruptedException {
-        List<VolumeResult> results = new ArrayList<>();
-        for (List<NodeJob.Item> group : context.groups()) {
-            try {
-                results.addAll(new GroupBackup(context, group).save());
-            } catch (IOException | RuntimeException e) { // affects only this group
-                group.forEach(item -> results.add(VolumeResult.of(item.volume().name(), BackupFailed.describe(e))));
-            }
-        }
-        return results;
+    /** @param onResults gets the results of each group as soon as it ends */
+    static List<VolumeResult> saveAll(JobContext context, Duration limit, Consumer<List<VolumeResult>> onResults)
+            throws InterruptedException {
+        Map<String, VolumeResult> all = new LinkedHashMap<>();
+        new TimeShares<List<NodeJob.Item>>(limit, System::nanoTime)
+                .run(context.groups(), group -> group.getFirst().volume().namespace(), (group, deadline) -> {
+                    List<VolumeResult> results = new GroupBackup(context, group).saveOrFail(deadline);
+                    // A second attempt that fails must not hide the live copy of the first.
+                    results.forEach(result -> all.merge(
+                            result.volume(),
+                            result,
+                            (first, second) -> second.snapshot().isEmpty() ? first : second));
+                    onResults.accept(results.stream()
+                            .map(result -> all.getOrDefault(result.volume(), result))
+                            .toList());
+                });
+        return List.copyOf(all.values());
     }
 
-    private List<VolumeResult> save() throws IOException, InterruptedException {
+    private List<VolumeResult> saveOrFail(Runnable deadline) throws InterruptedException {
+        try {
+            return save(deadline);
+        } catch (IOException | RuntimeException e) { // affects only this group
+            return items.stream()
+                    .map(item -> VolumeResult.of(item.volume().name(), BackupFailed.describe(e)))
+                    .toList();
+        }
+    }
+
+    private List<VolumeResult> save(Runnable deadline) throws IOException, InterruptedException {
         for (NodeJob.Item item : items) {
-            volumes.add(new VolumePasses(context, item));
+            volumes.add(new VolumePasses(context, item, deadline));
         }
         String reason = "";
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {

@@ -7,9 +7,12 @@ import io.kvorum.client.volume.PodClaims;
 import io.kvorum.cri.runtime.PodSandbox;
 import io.kvorum.kubelet.VolumeHost;
 import io.kvorum.kubelet.pod.runtime.PodLabels;
+import io.kvorum.kubelet.volume.LocalPathDirectory;
+import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.Restic;
 import io.kvorum.restic.job.NodeJob;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,7 +40,28 @@ record JobContext(VolumeHost host, Map<NodeJob.Item, Restic> repositories, Consu
     }
 
     Path directory(NodeJob.Item item) throws IOException {
-        return host.roots().locate(Path.of(item.volume().path())).path();
+        return locate(item).path();
+    }
+
+    /** An administrator has chosen the path of a static volume, so it may be anywhere. */
+    LocalPathDirectory locate(NodeJob.Item item) throws IOException {
+        Path path = Path.of(item.volume().path());
+        if (!item.volume().isStatic()) {
+            return host.roots().locate(path);
+        }
+        Path real = Files.exists(path) ? path.toRealPath() : path.normalize();
+        return new LocalPathDirectory(
+                Optional.ofNullable(real.getParent())
+                        .orElseThrow(() -> new BackupFailed("the root directory is not a volume")),
+                real);
+    }
+
+    PositionFile position(NodeJob.Item item) throws IOException {
+        return PositionFile.of(
+                item.volume().isStatic()
+                        ? host.roots().standard()
+                        : locate(item).root(),
+                item.volume().name());
     }
 
     /** Returns the pods on this node that use one of the volumes and have not finished. */

@@ -25,17 +25,22 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Fetches one job, runs it on its own thread, and sends the results. Thread-safe. */
 final class RunningJob {
     private static final Duration STOP_LIMIT = Duration.ofMinutes(20);
+    private static final Duration NO_LIMIT = Duration.ofDays(3650);
+    private static final Logger LOG = LoggerFactory.getLogger(RunningJob.class);
 
     /** The dependencies of all jobs; see {@link VolumeBackups}. */
     record Environment(
             VolumeHost host,
             Path programs,
             Supplier<SSLContext> tls,
-            BiFunction<String, String, Optional<RepositoryFiles>> localFiles) {}
+            BiFunction<String, String, Optional<RepositoryFiles>> localFiles,
+            ReplacedData replaced) {}
 
     private final Environment environment;
     private final String id;
@@ -137,12 +142,28 @@ final class RunningJob {
             }
             var context = new JobContext(environment.host(), repositories, text -> progress = text);
             return switch (job.kind()) {
-                case BACKUP -> GroupBackup.saveAll(context);
+                case BACKUP ->
+                    GroupBackup.saveAll(
+                            context,
+                            job.limitSeconds() == 0 ? NO_LIMIT : Duration.ofSeconds(job.limitSeconds()),
+                            results -> sendPartial(job, server, results));
                 case RESTORE -> new VolumeRestore(context).restoreAll();
-                case CLEAN_UP -> new VolumeRestore(context).cleanUp();
+                case CLEAN_UP -> new VolumeRestore(context).cleanUp(environment.replaced());
+                case INSPECT -> new VolumeRestore(context).inspect();
             };
         } finally {
             Directories.delete(scratch);
+        }
+    }
+
+    /** The server then keeps these results if the node fails later. */
+    private static void sendPartial(NodeJob job, ServerCall server, List<VolumeResult> results) {
+        try {
+            if (job.limitSeconds() > 0) {
+                server.with(NodeJob.PARTIAL, true).put(results);
+            }
+        } catch (IOException | BackupFailed e) {
+            LOG.atDebug().setCause(e).log("failed to send results; they are sent again at the end of the job");
         }
     }
 }

@@ -72,6 +72,10 @@ record StagedVolume(Path volume, Path staging) {
         return Files.exists(previous()) && !Files.exists(staging.resolve("restarted"));
     }
 
+    boolean hasReplacedData() throws IOException {
+        return Files.isDirectory(previous(), LinkOption.NOFOLLOW_LINKS) && !Directories.isEmpty(previous());
+    }
+
     void markRestarted() {
         AtomicFile.write(staging.resolve("restarted"), "", "rw-------");
     }
@@ -90,7 +94,7 @@ record StagedVolume(Path volume, Path staging) {
         Directories.delete(staging);
     }
 
-    private Path previous() {
+    Path previous() {
         return staging.resolve("previous");
     }
 }

@@ -34,7 +34,14 @@ public final class VolumeBackups implements Endpoint, AutoCloseable {
             Path programs,
             Supplier<SSLContext> tls,
             BiFunction<String, String, Optional<RepositoryFiles>> localFiles) {
-        this.environment = new RunningJob.Environment(host, programs, tls, localFiles);
+        this.environment = new RunningJob.Environment(
+                host,
+                programs,
+                tls,
+                localFiles,
+                new ReplacedData(
+                        host.paths().agent().resolve("backup/replaced"),
+                        host.roots().standard()));
         PodFreeze.thawLeftOver(host.paths().run());
         this.recovery = new BackupHooks(host).resume();
     }
@@ -72,6 +79,7 @@ public final class VolumeBackups implements Endpoint, AutoCloseable {
     @Override
     public synchronized void close() {
         recovery.ifPresent(BackgroundTask::close);
+        environment.replaced().close();
         jobs.values().forEach(RunningJob::cancel);
     }
 }

@@ -5,6 +5,7 @@ import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.Restic;
 import io.kvorum.restic.ResticCommand;
 import io.kvorum.restic.ResticFailed;
+import io.kvorum.restic.job.DataPosition;
 import io.kvorum.restic.job.NodeJob;
 import io.kvorum.restic.job.VolumeResult;
 import java.io.IOException;
@@ -28,10 +29,14 @@ final class VolumePasses {
     private final Restic restic;
     private final Path directory;
     private final Path marker;
+    private final DataPosition position;
+    private final Runnable deadline;
     private String liveSnapshot = "";
     private long bytes;
 
-    VolumePasses(JobContext context, NodeJob.Item item) throws IOException {
+    /** @param deadline throws when the volume has used its time */
+    VolumePasses(JobContext context, NodeJob.Item item, Runnable deadline) throws IOException {
+        this.deadline = deadline;
         this.context = context;
         this.item = item;
         this.restic = context.restic(item);
@@ -40,6 +45,7 @@ final class VolumePasses {
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             throw new BackupFailed("the directory %s does not exist".formatted(directory));
         }
+        this.position = context.position(item).advance();
     }
 
     /** Copies the volume while its pods run. Repeats a long pass, so that little is left for the final one. */
@@ -53,22 +59,31 @@ final class VolumePasses {
             sync(directory);
             long start = System.nanoTime();
             // restic 0.18.0 crashes if a pod deletes a directory just before restic lists it.
-            liveSnapshot = run(command(restic).retryingCrash(), true);
+            liveSnapshot = run(command(restic).retryingCrash().checking(deadline), true);
             markRecentFiles();
             if (System.nanoTime() - start < SHORT_PASS.toNanos()) {
                 break;
             }
         }
+        bytes = diskUsage(directory);
+    }
+
+    static long diskUsage(Path directory) throws InterruptedException {
         // The exit codes of du and find are ignored, because files may vanish while they walk the volume.
         var usage = new StringBuilder();
         hostCommand("du", "-sxk", directory.toString()).stream(usage::append);
         String kibibytes = usage.toString().split("\\s", 2)[0];
-        bytes = kibibytes.isEmpty() ? 0 : Long.parseLong(kibibytes) << 10;
+        return kibibytes.isEmpty() ? 0 : Long.parseLong(kibibytes) << 10;
     }
 
     /** @return the ID of the snapshot, which is complete when the spool is flushed */
     String runFinal(UploadSpool spool, Runnable check) throws IOException, InterruptedException {
-        return run(command(restic.withFiles(spool)).atNormalPriority().checking(check), false);
+        return run(
+                command(restic.withFiles(spool)).atNormalPriority().checking(() -> {
+                    check.run();
+                    deadline.run();
+                }),
+                false);
     }
 
     /**
@@ -109,7 +124,8 @@ final class VolumePasses {
     }
 
     VolumeResult result(String snapshot, String consistency, Duration freeze) {
-        return new VolumeResult(item.volume().name(), snapshot, consistency, bytes, freeze.toMillis(), "");
+        return new VolumeResult(
+                item.volume().name(), snapshot, consistency, bytes, freeze.toMillis(), "", position, "");
     }
 
     VolumeResult liveResult() {

@@ -2,6 +2,7 @@ package io.kvorum.volumebackup;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.files.Directories;
+import io.kvorum.kubelet.linux.ProjectQuota;
 import io.kvorum.kubelet.volume.LocalPathDirectories;
 import io.kvorum.kubelet.volume.LocalPathDirectory;
 import io.kvorum.replication.VolumePaths;
@@ -33,27 +34,48 @@ final class VolumeRestore {
     List<VolumeResult> restoreAll() throws InterruptedException {
         List<VolumeResult> results = new ArrayList<>();
         for (List<NodeJob.Item> group : context.groups()) {
-            String error = "";
             try {
                 restore(group);
+                List<VolumeResult> done = new ArrayList<>();
+                for (NodeJob.Item item : group) {
+                    done.add(VolumeResult.done(item.volume().name(), action(staged(item))));
+                }
+                results.addAll(done);
             } catch (IOException | RuntimeException e) { // affects only this group
-                error = BackupFailed.describe(e);
-            }
-            for (NodeJob.Item item : group) {
-                results.add(VolumeResult.of(item.volume().name(), error));
+                group.forEach(item -> results.add(VolumeResult.of(item.volume().name(), BackupFailed.describe(e))));
             }
         }
         return results;
     }
 
-    List<VolumeResult> cleanUp() throws IOException {
+    private static String action(StagedVolume staged) throws IOException {
+        if (!staged.isPublished()) {
+            return VolumeResult.KEPT;
+        }
+        return staged.hasReplacedData() ? VolumeResult.REPLACED : "";
+    }
+
+    List<VolumeResult> cleanUp(ReplacedData replaced) throws IOException, InterruptedException {
         for (NodeJob.Item item : context.items()) {
-            if (Files.exists(
-                    StagedVolume.of(Path.of(item.volume().path()), request(item).id())
-                            .staging())) {
-                staged(item).completeIfBegun();
+            Path path = item.volume().isStatic()
+                    ? context.directory(item)
+                    : Path.of(item.volume().path());
+            if (Files.exists(StagedVolume.of(path, request(item).id()).staging())) {
+                StagedVolume staged = staged(item);
+                staged.completeIfBegun();
                 restartPods(item);
-                staged(item).delete();
+                if (staged.hasReplacedData()) {
+                    ProjectQuota.release(staged.previous());
+                    replaced.keep(
+                            staged.previous(),
+                            context.locate(item).root(),
+                            "%s_%.150s_%.8s"
+                                    .formatted(
+                                            item.volume().namespace(),
+                                            item.volume().claim(),
+                                            request(item).id()));
+                }
+                staged.delete();
             }
         }
         return context.items().stream()
@@ -61,9 +83,22 @@ final class VolumeRestore {
                 .toList();
     }
 
+    List<VolumeResult> inspect() throws IOException {
+        List<VolumeResult> results = new ArrayList<>();
+        for (NodeJob.Item item : context.items()) {
+            Path path = Path.of(item.volume().path());
+            results.add(VolumeResult.done(
+                    item.volume().name(),
+                    Files.isDirectory(path) && !Directories.isEmpty(path) ? VolumeResult.KEPT : ""));
+        }
+        return results;
+    }
+
     private void restore(List<NodeJob.Item> group) throws IOException, InterruptedException {
         for (NodeJob.Item item : group) {
-            context.host().roots().locate(Path.of(item.volume().path()), CREATION_TIMEOUT);
+            if (!item.volume().isStatic()) {
+                context.host().roots().locate(Path.of(item.volume().path()), CREATION_TIMEOUT);
+            }
             if (!staged(item).isComplete() && mayWrite(item)) {
                 download(item);
             }
@@ -72,6 +107,9 @@ final class VolumeRestore {
             staged(item).completeIfBegun();
             // A pod may have written to an empty directory meanwhile.
             if (staged(item).isComplete() && !staged(item).isPublished() && mayWrite(item)) {
+                if (request(item).isOfSite()) {
+                    context.position(item).delete();
+                }
                 staged(item).publish();
             }
         }
@@ -84,7 +122,8 @@ final class VolumeRestore {
         return !staged(item).hasExistingData()
                 || switch (request(item).existing()) {
                     case REPLACE -> true;
-                    case KEEP -> false;
+                    case KEEP ->
+                        !request(item).isContinuedBy(context.position(item).read());
                     case REJECT ->
                         throw new BackupFailed("%s is not empty; add --replace to replace its data"
                                 .formatted(item.volume().path()));
@@ -93,11 +132,20 @@ final class VolumeRestore {
 
     private void download(NodeJob.Item item) throws IOException, InterruptedException {
         StagedVolume staged = staged(item);
-        Path root = context.host().roots().locate(Path.of(item.volume().path())).root();
+        Path root = context.locate(item).root();
+        if (item.volume().isStatic()
+                && Files.exists(staged.volume())
+                && !Files.getAttribute(staged.volume(), "unix:dev").equals(Files.getAttribute(root, "unix:dev"))) {
+            throw new BackupFailed(
+                    "%s is a mount point, which cannot be replaced; restore with --to-claim, and copy the files"
+                            .formatted(staged.volume()));
+        }
         if (item.volume().isShared() && !Files.isDirectory(root)) {
             throw new BackupFailed("the directory %s does not exist; mount the share".formatted(root));
         }
-        Directories.createPrivate(root);
+        if (!Files.isDirectory(root)) {
+            Directories.createPrivate(root);
+        }
         DiskReserve reserve = root.startsWith(VolumePaths.RUN) ? DiskReserve.NONE : DiskReserve.STANDARD;
         // restic continues an interrupted download.
         if (!Files.exists(staged.data(), LinkOption.NOFOLLOW_LINKS)) {

@@ -1,6 +1,9 @@
 package io.kvorum.cli.backup;
 
+import io.kvorum.backups.restore.RestoreOrder;
 import io.kvorum.cli.snapshot.SnapshotS3Flags;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,7 +30,9 @@ import tools.jackson.databind.JsonNode;
             BackupCommand.ListBackups.class,
             BackupRestoreCommand.class,
             BackupCommand.Verify.class,
-            BackupCommand.Prune.class
+            BackupCommand.Prune.class,
+            BackupCommand.ConfirmToken.class,
+            BackupCommand.ConfirmLoss.class
         })
 public final class BackupCommand implements Runnable {
     @Spec
@@ -124,6 +129,11 @@ public final class BackupCommand implements Runnable {
                         "Number of scheduled backups, and of on-demand ones, to keep (default: the server's setting).")
         private @Nullable Integer retention;
 
+        @Option(
+                names = "--other-writers",
+                description = "Delete the backups that another copy of this cluster has saved meanwhile.")
+        private boolean ofOtherWriters;
+
         @Option(names = "--dry-run", description = "Show what would be deleted.")
         private boolean isDryRun;
 
@@ -133,10 +143,51 @@ public final class BackupCommand implements Runnable {
         @Override
         public Integer call() {
             flags.require(retention == null || retention >= 0, "--retention must not be negative");
+            flags.require(
+                    !ofOtherWriters || (retention == null && name.isEmpty()),
+                    "--other-writers takes no name or retention");
             return flags.output()
                     .sentences(
-                            flags.send("prune", name, isDryRun, retention, null),
+                            flags.send(
+                                    ofOtherWriters ? "prune-other-writers" : "prune", name, isDryRun, retention, null),
                             isDryRun ? "would be deleted" : "was deleted");
+        }
+    }
+
+    @Command(
+            name = "confirm-token",
+            mixinStandardHelpOptions = true,
+            description = "After a token rotation, check the copy of the token that is stored away from the site.")
+    static final class ConfirmToken implements Callable<Integer> {
+        @Mixin
+        private BackupFlags flags;
+
+        @Override
+        public Integer call() {
+            flags.requireCurrentToken();
+            return flags.output().done(flags.send("confirm-token", ""), "The copy of the token is current.");
+        }
+    }
+
+    @Command(
+            name = "confirm-loss",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Confirm that claims were emptied, replaced or deleted on purpose, so that their last copies expire.")
+    static final class ConfirmLoss implements Callable<Integer> {
+        @Mixin
+        private BackupFlags flags;
+
+        @Parameters(paramLabel = "NAMESPACE/NAME", arity = "1..*", description = "Claims.")
+        private List<String> claims = new ArrayList<>();
+
+        @Override
+        public Integer call() {
+            RestoreOrder order = flags.parsed(() -> new RestoreOrder("", claims, "", "", "", false));
+            return flags.output()
+                    .done(
+                            flags.send("confirm-loss", "", false, null, order),
+                            "The retention applies to the last copies again.");
         }
     }
 }

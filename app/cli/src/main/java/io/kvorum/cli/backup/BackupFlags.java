@@ -11,6 +11,7 @@ import io.kvorum.cli.options.OutputFormat;
 import io.kvorum.cli.snapshot.SnapshotS3Flags;
 import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.OperatorError;
+import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.server.config.ConfigurationFiles;
 import io.kvorum.server.config.SnapshotSettingsReader;
@@ -94,6 +95,31 @@ final class BackupFlags {
                 .ask(request, JsonNode.class, (step, _) -> output().progress(step));
     }
 
+    /** Requires that the given token is the server's. */
+    void requireCurrentToken() {
+        require(givenToken().isPresent(), "set K3S_TOKEN or --token to the token as it is stored away from the site");
+        String given = parsed(() -> ServerToken.parse(givenToken().orElseThrow().strip()))
+                .password();
+        if (ServerTokenFile.read(dataDir().resolve("server"))
+                .filter(current -> current.password().equals(given))
+                .isEmpty()) {
+            throw new OperatorError("that is not the token in %s; run this on a server, with a new copy"
+                    .formatted(dataDir().resolve("server/token")));
+        }
+    }
+
+    /** Returns the given token, or else this host's. */
+    String token() {
+        return givenToken()
+                .or(() -> ServerTokenFile.in(dataDir().resolve("server")).read())
+                .orElseThrow(() -> new OperatorError("this host has no server token; set --token"))
+                .strip();
+    }
+
+    boolean namesTarget() {
+        return !target.isEmpty();
+    }
+
     boolean namesTargetAndToken() {
         return !target.isEmpty() && givenToken().isPresent();
     }
@@ -103,9 +129,7 @@ final class BackupFlags {
                 !target.isEmpty(),
                 "set --claim or --node to restore volumes, or --backup-target to restore the whole site on this host");
         Path directory = dataDir().resolve("server");
-        String text = givenToken()
-                .or(() -> ServerTokenFile.in(directory).read())
-                .orElseThrow(() -> new OperatorError("this host has no server token; set --token"));
+        String text = token();
         S3Options options = SnapshotSettingsReader.s3(
                         new ConfigurationFiles(NodeSettings.CONFIG_FILE), null, System.getenv())
                 .under(S3Options.of(s3.given()));
@@ -115,8 +139,9 @@ final class BackupFlags {
                 "",
                 directory,
                 KubeletStartup.bundledPrograms(),
-                Path.of(System.getenv().getOrDefault("TMPDIR", "/var/tmp")));
-        try (var opened = new OfflineTarget(target(), text.strip(), options, host)) {
+                Path.of(System.getenv().getOrDefault("TMPDIR", "/var/tmp")),
+                true);
+        try (var opened = new OfflineTarget(target(), text, options, host)) {
             return work.run(opened);
         } catch (IOException | EnvironmentFailed | IllegalArgumentException e) {
             throw new OperatorError(String.valueOf(e.getMessage()), e);

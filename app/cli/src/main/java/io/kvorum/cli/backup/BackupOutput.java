@@ -1,6 +1,7 @@
 package io.kvorum.cli.backup;
 
 import io.kvorum.cli.options.OutputFormat;
+import io.kvorum.restic.job.VolumeResult;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -35,6 +36,22 @@ record BackupOutput(OutputFormat format, PrintWriter out, PrintWriter err) {
                                                 or(text(volume, "consistency"), "not saved"),
                                                 size(volume.path("bytes").asLong())))));
             }
+            if (listsVolumes) {
+                result.path("backups")
+                        .valueStream()
+                        .flatMap(backup -> backup.path("unsavedClaims").valueStream())
+                        .map(JsonNode::asString)
+                        .distinct()
+                        .forEach(claim -> out.printf("Not saved, because of its kind of volume: %s%n", claim));
+            }
+        });
+    }
+
+    int done(JsonNode result, String sentence) {
+        return print(result, () -> {
+            if (result.path("problems").isEmpty()) {
+                out.println(sentence);
+            }
         });
     }
 
@@ -52,6 +69,10 @@ record BackupOutput(OutputFormat format, PrintWriter out, PrintWriter err) {
                     List.of("Claim", "Backup", "Saved", "Consistency", "Size", "Node", "Existing data"),
                     result.path("restores").valueStream().map(BackupOutput::restoreRow));
             out.println(conclusion);
+            if (result.findValuesAsString("action").contains(VolumeResult.REPLACED)) {
+                out.println(
+                        "The replaced data stays for 7 days in the directory .replaced of the node's storage path.");
+            }
         });
     }
 
@@ -81,7 +102,7 @@ record BackupOutput(OutputFormat format, PrintWriter out, PrintWriter err) {
                 or(text(restore, "consistency"), "-"),
                 size(restore.path("bytes").asLong()),
                 or(text(restore, "node"), text(restore, "previousNode") + ", or another"),
-                text(restore, "existingData"));
+                or(text(restore, "action"), text(restore, "existingData")));
     }
 
     private int print(JsonNode result, Runnable asTable) {

@@ -5,9 +5,17 @@ import io.kvorum.backups.restore.RestoreOrder;
 import io.kvorum.backups.restore.Restores;
 import io.kvorum.backups.restore.SitePlan;
 import io.kvorum.cli.options.NodeSettings;
+import io.kvorum.cli.snapshot.BundleEncryptionFlags;
 import io.kvorum.cli.snapshot.SnapshotS3Flags;
+import io.kvorum.model.OperatorError;
+import io.kvorum.server.host.Logging;
+import io.kvorum.server.store.BundleRestore;
 import io.kvorum.server.store.SiteRestore;
+import io.kvorum.snapshots.restore.Bundle;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,21 +35,27 @@ import tools.jackson.databind.JsonNode;
         mixinStandardHelpOptions = true,
         description = {
             "Restore claims (--claim) or a node's volumes (--node) into the running cluster.",
-            "Without these flags, restore the whole site on this host from --backup-target, and then start the server."
+            "Without these flags, restore the whole site on this host from --backup-target or from a file, and then start the server."
         })
 final class BackupRestoreCommand implements Callable<Integer> {
     private static final String UNCHANGED = "Nothing was changed.";
     private static final String NEXT_STEPS = """
             The cluster is restored. Start this server, and join the other hosts as usual.
             The server then restores the volumes; k3s status shows those that still wait.
-            Without --map, the volumes of a node that is not Ready %d s after the start move to another node.
-            For each host that will not return, run: kubectl delete node NAME""".formatted(Restores.NODE_WAIT.toSeconds());
+            %s
+            For each host that will not return, run: kubectl delete node NAME""";
+    private static final String DRILL_STEPS = """
+            The drill is prepared. Start this server; k3s status shows the volumes that still wait.
+            It only reads the target, sends no notifications, and takes no virtual IP. Its applications run as usual.""";
 
     @Mixin
     private BackupFlags flags;
 
     @Mixin
     private SnapshotS3Flags s3 = new SnapshotS3Flags();
+
+    @Mixin
+    private BundleEncryptionFlags seal;
 
     @Option(names = "--claim", paramLabel = "NAMESPACE/NAME", description = "Restore this claim. Repeatable.")
     private List<String> claims = new ArrayList<>();
@@ -74,6 +88,17 @@ final class BackupRestoreCommand implements Callable<Integer> {
     @Option(names = "--cluster-reset", description = "For a site: replace the datastore that this host already has.")
     private boolean resets;
 
+    @Option(
+            names = "--drill",
+            description =
+                    "For a site: restore a copy that only reads the target, and does not disturb the running site.")
+    private boolean isDrill;
+
+    @Option(
+            names = "--allow-live",
+            description = "For a site: use each volume's newest copy, even if it may be inconsistent.")
+    private boolean allowsLive;
+
     @Option(names = "--cancel", description = "Cancel the restores that still wait for their data.")
     private boolean cancels;
 
@@ -84,8 +109,10 @@ final class BackupRestoreCommand implements Callable<Integer> {
             paramLabel = "NAME",
             arity = "0..1",
             defaultValue = "",
-            description = "Backup to restore (default: the newest).")
+            description = "Backup to restore (default: the newest), or a snapshot or bundle file.")
     private String name;
+
+    private boolean waitsForNodes;
 
     @Override
     public Integer call() {
@@ -95,10 +122,16 @@ final class BackupRestoreCommand implements Callable<Integer> {
             flags.require(!isForVolumes && !isDryRun, "--cancel applies to all restores, and has no dry run");
             return output.restores(flags.send("cancel", ""), "These restores are cancelled.");
         }
-        if (!isForVolumes) {
-            return output.restores(flags.offline(s3, this::restoreSite), isDryRun ? UNCHANGED : NEXT_STEPS);
+        if (!isForVolumes && !flags.namesTarget() && Files.isRegularFile(Path.of(name))) {
+            return restoreFile(Path.of(name).toAbsolutePath());
         }
-        flags.require(nodes.isEmpty() && !resets, "--map and --cluster-reset apply only to a whole site");
+        if (!isForVolumes) {
+            JsonNode result = flags.offline(s3, this::restoreSite);
+            return output.restores(result, isDryRun ? UNCHANGED : nextSteps());
+        }
+        flags.require(
+                nodes.isEmpty() && !resets && !isDrill && !allowsLive,
+                "--map, --cluster-reset, --drill and --allow-live apply only to a whole site");
         RestoreOrder order = flags.parsed(
                 () -> new RestoreOrder(name, claims, Objects.requireNonNullElse(node, ""), toNode, toClaim, replaces));
         JsonNode result = flags.send("restore", name, isDryRun, null, order);
@@ -111,16 +144,59 @@ final class BackupRestoreCommand implements Callable<Integer> {
                                 : "The restore is not complete.");
     }
 
+    private String nextSteps() {
+        return isDrill
+                ? DRILL_STEPS
+                : NEXT_STEPS.formatted(
+                        waitsForNodes
+                                ? "A volume waits until its node returns or is deleted."
+                                : "Without --map, the volumes of a node that is not Ready %d s after the start move to another node."
+                                        .formatted(Restores.NODE_WAIT.toSeconds()));
+    }
+
     private JsonNode restoreSite(OfflineTarget target) throws IOException, InterruptedException {
-        SitePlan plan = target.plan(name, nodes, replaces);
-        flags.output()
-                .progress("using the backup %s of %s"
-                        .formatted(plan.backup().name(), plan.backup().time()));
+        SiteRestore restore = host();
+        boolean hadDrill = restore.hasDrill();
+        waitsForNodes = resets && !isDrill && !hadDrill;
+        SitePlan plan =
+                target.plan(new SitePlan.Order(name, nodes, replaces || hadDrill, allowsLive, waitsForNodes, isDrill));
+        BackupOutput output = flags.output();
+        output.progress("using the backup %s of %s"
+                .formatted(plan.backup().name(), plan.backup().time()));
+        plan.notes().forEach(output::progress);
         if (!isDryRun) {
-            var restore = new SiteRestore(NodeSettings.CONFIG_FILE, flags.dataDir(), System.getenv());
             restore.checkHost(resets);
-            restore.run(target.download(plan), flags.target(), s3.given(), flags.output()::progress);
+            if (!isDrill) {
+                SiteRestore.requireStopped(plan.backup());
+            }
+            plan.requests().forEach(request -> output.progress(request.planLine()));
+            restore.run(target.download(plan), flags.target(), s3.given(), isDrill, output::progress);
         }
         return OfflineTarget.describe(plan);
+    }
+
+    /** A snapshot or bundle has no volume data. */
+    private int restoreFile(Path file) {
+        flags.require(
+                nodes.isEmpty() && !isDrill && !allowsLive && !replaces,
+                "--map, --drill, --allow-live and --replace apply only to a backup in a target");
+        flags.require(!isDryRun, "to inspect a file, run k3s etcd-snapshot restore --dry-run");
+        try {
+            host().checkHost(resets);
+        } catch (IOException e) {
+            throw new OperatorError(String.valueOf(e.getMessage()), e);
+        }
+        Logging.start(false);
+        BackupOutput output = flags.output();
+        var restore = new BundleRestore(NodeSettings.CONFIG_FILE, flags.dataDir(), System.getenv());
+        output.progress(
+                new Bundle(file).isOne()
+                        ? restore.run(file, seal.toOpen(), InstantSource.system(), output::progress)
+                        : restore.runSnapshot(file, flags.token(), output::progress));
+        return 0;
+    }
+
+    private SiteRestore host() {
+        return new SiteRestore(NodeSettings.CONFIG_FILE, flags.dataDir(), System.getenv());
     }
 }

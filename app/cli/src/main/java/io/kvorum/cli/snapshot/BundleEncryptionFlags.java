@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Flags for encrypting and decrypting a bundle. A passphrase is never a flag value, because the process list would show it. */
-final class BundleEncryptionFlags {
+public final class BundleEncryptionFlags {
     @Option(
             names = "--passphrase-file",
             paramLabel = "FILE",
@@ -38,7 +38,7 @@ final class BundleEncryptionFlags {
                         "a bundle contains the token and must be encrypted: pass --passphrase-file or --recipient"));
     }
 
-    EnvelopeKey toOpen() {
+    public EnvelopeKey toOpen() {
         return passphrase()
                 .or(() -> Optional.ofNullable(identity)
                         .map(file -> new EnvelopeKey.Holder(read(() -> Pem.privateKey(file)))))

@@ -1,6 +1,7 @@
 package io.kvorum.server.config;
 
 import io.kvorum.backups.BackupSettings;
+import io.kvorum.backups.repository.BackupRetention;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.snapshots.S3Options;
 import java.time.Duration;
@@ -20,8 +21,11 @@ final class BackupOptions {
     private static final Option<Boolean> DISABLE_SCHEDULE =
             GROUP.flag("backup-disable-schedule", OptionType.BOOLEAN).help("Save backups only on demand");
     private static final Option<Integer> RETENTION = GROUP.flag("backup-retention", OptionType.COUNT)
-            .defaultValue("14")
-            .help("Number of scheduled backups, and of on-demand ones, to keep in each target; 0 keeps all");
+            .help(
+                    "Number of scheduled backups, and of on-demand ones, to keep in each target; 0 keeps all. Unset: 14, and also 5 weekly and 12 monthly backups");
+    static final Option<Boolean> DRILL = GROUP.flag("backup-drill", OptionType.BOOLEAN)
+            .help(
+                    "Only read the backup targets, and ignore the settings with which a copy of the cluster would disturb the site; set by backup restore --drill");
     private static final Option<Integer> BANDWIDTH = GROUP.flag("backup-bandwidth-limit", OptionType.COUNT)
             .defaultValue("0")
             .help("Upload limit for S3 and directory targets, in KiB/s for the whole cluster; 0 is unlimited");
@@ -31,6 +35,10 @@ final class BackupOptions {
 
     /** At a lower rate, the uploads that queue for one connection would time out. */
     private static final int MIN_KIBIBYTES = 64;
+
+    /** The settings that a drill ignores. */
+    static final List<String> OF_THE_SITE =
+            List.of("virtual-ip", "virtual-ip-pool", "notify-url", "heartbeat-url", "etcd-s3", "etcd-snapshot-dir");
 
     private BackupOptions() {}
 
@@ -59,9 +67,12 @@ final class BackupOptions {
         return new BackupSettings(
                 List.copyOf(targets),
                 settings.isOn(DISABLE_SCHEDULE) ? "" : settings.get(CRON),
-                Math.max(0, settings.get(RETENTION)),
+                settings.find(RETENTION)
+                        .map(count -> BackupRetention.ofCount(Math.max(0, count)))
+                        .orElse(BackupRetention.DEFAULT),
                 kibibytes * 1024L,
                 timeout,
-                settings.get(NodeOptions.CONFIG).toAbsolutePath());
+                settings.get(NodeOptions.CONFIG).toAbsolutePath(),
+                settings.isOn(DRILL));
     }
 }

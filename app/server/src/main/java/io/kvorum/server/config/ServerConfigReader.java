@@ -44,6 +44,7 @@ public final class ServerConfigReader {
     private static final URI NOWHERE = URI.create("https://nowhere.invalid");
 
     private static final List<Option<Boolean>> CRITICAL_SWITCHES = List.of(
+            BackupOptions.DRILL,
             ServerOptions.DISABLE_CLOUD_CONTROLLER,
             ServerOptions.DISABLE_HELM_CONTROLLER,
             ServerOptions.DISABLE_NETWORK_POLICY,

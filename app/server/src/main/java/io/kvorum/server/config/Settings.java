@@ -70,6 +70,9 @@ public final class Settings {
             Optional.ofNullable(variables.get(hidden)).ifPresent(value -> settings.values.put(hidden, value));
         }
         settings.values.putAll(flags);
+        if (settings.isOn(BackupOptions.DRILL)) {
+            BackupOptions.OF_THE_SITE.forEach(settings.values::remove);
+        }
         table.options().filter(settings::isSet).forEach(settings::dropRejectedValues);
         return settings;
     }

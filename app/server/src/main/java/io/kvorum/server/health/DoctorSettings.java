@@ -59,6 +59,7 @@ public final class DoctorSettings {
     private static SortedMap<String, String> flags(ServerConfig config) {
         SortedMap<String, String> flags = new TreeMap<>(config.cluster().critical());
         flags.remove("disable=servicelb");
+        flags.remove("backup-drill");
         if (!config.roles().servesApi()) {
             flags.put(ServerProfile.WITHOUT_API, "true");
             return flags;

@@ -58,6 +58,11 @@ public final class BundleRestore {
         return ServerReset.run(config(snapshot, content.token()), clock, notes);
     }
 
+    /** Restores a snapshot without the files of a bundle, and returns the final message for the user. */
+    public String runSnapshot(Path snapshot, String token, Consumer<String> notes) {
+        return ServerReset.run(config(snapshot, token), InstantSource.system(), notes);
+    }
+
     /** Returns this host's configuration for restoring a snapshot. */
     ServerConfig config(Path snapshot, String token) {
         Settings settings = Settings.merge(

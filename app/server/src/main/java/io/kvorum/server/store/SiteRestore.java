@@ -1,16 +1,23 @@
 package io.kvorum.server.store;
 
 import io.kvorum.backups.OfflineTarget;
+import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.controlplane.DataDirectoryLock;
 import io.kvorum.files.AtomicFile;
+import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.membership.TrustedCluster;
 import io.kvorum.model.OperatorError;
+import io.kvorum.pki.ServerToken;
+import io.kvorum.snapshots.restore.BundleContent;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
@@ -20,10 +27,14 @@ public record SiteRestore(Path configFile, Path dataDirectory, Map<String, Strin
     /** The token may have been rotated, and the rest belongs to the host that saved the backup. */
     private static final Set<String> OMITTED = Set.of("token", "token-file", "node-name");
 
+    private static final String DRILL = "backup-drill: true\n";
+    private static final String DROP_IN = "zz-restore.yaml";
+
     /** @throws OperatorError if a node runs here, or the host has a datastore that must not be replaced */
     public void checkHost(boolean replacesDatastore) throws IOException {
         DataDirectoryLock.take(dataDirectory).close();
         if (!replacesDatastore
+                && !hasDrill()
                 && Stream.of("etcd", "state.db")
                         .map(dataDirectory.resolve("server/db")::resolve)
                         .anyMatch(Files::exists)) {
@@ -32,26 +43,72 @@ public record SiteRestore(Path configFile, Path dataDirectory, Map<String, Strin
         }
     }
 
+    /** Returns true if this host has run a drill, whose datastore and files any restore may replace. */
+    public boolean hasDrill() throws IOException {
+        return Files.exists(dropIn()) && Files.readString(dropIn()).contains(DRILL);
+    }
+
+    /** @throws OperatorError if a server of the backup's cluster responds */
+    public static void requireStopped(BackupManifest backup) {
+        BackupManifest.Context context = backup.context();
+        if (context == null) {
+            return;
+        }
+        for (String url : context.servers()) {
+            if (caHash(url).equals(context.caHash())) {
+                throw new OperatorError(
+                        "the site is still running at %s. To test the backup, add --drill. To replace the site, stop all of its servers first"
+                                .formatted(url));
+            }
+        }
+    }
+
+    /** Returns empty if no server responds. */
+    private static String caHash(String url) {
+        try {
+            return ServerToken.hash(TrustedCluster.unverifiedCa(URI.create(url)));
+        } catch (ServerRequestFailed | RuntimeException _) { // Any program may have that address now.
+            return "";
+        }
+    }
+
     /** @param s3 the S3 flags of the command, which the server needs too */
     public void run(
-            OfflineTarget.Download download, BackupTarget target, Map<String, String> s3, Consumer<String> notes)
+            OfflineTarget.Download download,
+            BackupTarget target,
+            Map<String, String> s3,
+            boolean isDrill,
+            Consumer<String> notes)
             throws IOException {
-        download.content().put(BundleRestore.directories(configFile, dataDirectory), OMITTED, notes);
+        boolean hadDrill = hasDrill();
         var yaml = new StringBuilder(
                 "# Written by k3s backup restore.\nbackup-target+: [%s]\n".formatted(quoted(target.text())));
         if (target.isS3()) {
             s3.forEach((name, value) -> yaml.append("etcd-s3-%s: %s\n".formatted(name, quoted(value))));
         }
         yaml.append("data-dir: %s\n".formatted(quoted(dataDirectory.toString())));
-        // The name sorts last, so that it overrides the restored files.
-        Path dropIn = configFile.resolveSibling(configFile.getFileName() + ".d/zz-restore.yaml");
-        AtomicFile.write(dropIn, yaml.toString(), "rw-------");
-        notes.accept("wrote " + dropIn);
+        // After an interruption, neither the site's settings nor an earlier drill's data may run without the drill's
+        // restrictions.
+        AtomicFile.write(dropIn(), yaml + (isDrill || hadDrill ? DRILL : ""), "rw-------");
+        notes.accept("wrote " + dropIn());
+        // A site that was restored itself has a file of the same name.
+        var files = new TreeMap<>(download.content().files());
+        files.remove("config/config.yaml.d/" + DROP_IN);
+        new BundleContent(download.content().token(), files)
+                .put(BundleRestore.directories(configFile, dataDirectory), OMITTED, hadDrill, notes);
         ServerReset.runWithoutReport(
                 new BundleRestore(configFile, dataDirectory, environment)
                         .config(download.snapshot(), download.content().token()),
                 InstantSource.system(),
                 notes);
+        if (hadDrill && !isDrill) {
+            AtomicFile.write(dropIn(), yaml.toString(), "rw-------");
+        }
+    }
+
+    /** The name sorts last, so that it overrides the restored files. */
+    private Path dropIn() {
+        return configFile.resolveSibling(configFile.getFileName() + ".d/" + DROP_IN);
     }
 
     private static String quoted(String text) {

@@ -1,21 +1,29 @@
 package io.kvorum.restic.job;
 
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Work on some volumes of one node. The server polls the kubelet with the job's ID. The kubelet then fetches the job from {@link #PATH},
  * reaches the repositories through that route, and sends its {@link VolumeResult}s there. Only that node can use the ID.
+ *
+ * @param limitSeconds the time after which the node ends a backup; 0 from release 1.0, which accepts no partial results
  */
-public record NodeJob(Kind kind, List<Item> items) {
+public record NodeJob(Kind kind, List<Item> items, long limitSeconds) {
     public static final String PATH = "/v1-k3s/backup-job";
+
+    /** The query parameter of results that further ones follow. */
+    public static final String PARTIAL = "partial";
 
     /** A node runs one backup and one job of the other kinds at a time. */
     public enum Kind {
         BACKUP,
         RESTORE,
-        /** Deletes what a restore has left beside the volumes, including the data that it replaced. */
-        CLEAN_UP
+        /** Deletes what a restore has left beside the volumes, and sets the replaced data aside. */
+        CLEAN_UP,
+        /** Reports {@link VolumeResult#KEPT} for each directory that has data. */
+        INSPECT
     }
 
     /** The action of a restore on a directory that is not empty. */
@@ -25,9 +33,18 @@ public record NodeJob(Kind kind, List<Item> items) {
         REPLACE
     }
 
-    /** @param isShared true if the directory is on a file system that all nodes mount */
+    /**
+     * @param isShared true if the directory is on a file system that all nodes mount
+     * @param isStatic true if an administrator has created the directory, so that it is in no storage path
+     */
     public record Volume(
-            String name, String namespace, String claim, String path, boolean isShared, long capacityBytes) {
+            String name,
+            String namespace,
+            String claim,
+            String path,
+            boolean isShared,
+            long capacityBytes,
+            boolean isStatic) {
         public String claimKey() {
             return namespace + "/" + claim;
         }
@@ -36,8 +53,22 @@ public record NodeJob(Kind kind, List<Item> items) {
     /**
      * @param id identifies the restore across repeated jobs
      * @param snapshot empty to create an empty directory
+     * @param saved if not null, {@link Existing#KEEP} replaces a directory that does not continue this position
+     * @param isOfSite true for the restore of a site, whose host may have a directory from another restore
      */
-    public record Restore(String id, String snapshot, long bytes, Existing existing) {}
+    public record Restore(
+            String id,
+            String snapshot,
+            long bytes,
+            Existing existing,
+            @Nullable DataPosition saved,
+            boolean isOfSite) {
+        /** Returns true if a directory at this position has the saved data or its continuation. */
+        public boolean isContinuedBy(Optional<DataPosition> position) {
+            return saved == null
+                    || position.filter(found -> found.continues(saved)).isPresent();
+        }
+    }
 
     /** A volume and the password of its repository. */
     public record Item(

@@ -1,6 +1,7 @@
 package io.kvorum.restic.job;
 
 import io.kvorum.restic.BackupFailed;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a job for one volume.
@@ -9,18 +10,30 @@ import io.kvorum.restic.BackupFailed;
  * @param consistency {@link #FROZEN}, {@link #HOOK}, {@link #UNUSED} or {@link #LIVE}, if there is a snapshot
  * @param bytes the disk space that the volume uses
  * @param error empty on success; with a snapshot, the reason why it is not of one point in time
+ * @param position of the saved directory; null from release 1.0
+ * @param action {@link #KEPT} or {@link #REPLACED}, if a restore found data in the directory
  */
 public record VolumeResult(
-        String volume, String snapshot, String consistency, long bytes, long freezeMillis, String error) {
+        String volume,
+        String snapshot,
+        String consistency,
+        long bytes,
+        long freezeMillis,
+        String error,
+        @Nullable DataPosition position,
+        String action) {
     public static final String FROZEN = "frozen";
     public static final String HOOK = "hook";
     public static final String UNUSED = "unused";
     public static final String LIVE = "live";
+    public static final String KEPT = "kept";
+    public static final String REPLACED = "replaced";
 
     /** Validates the fields, because a node writes them. */
     public VolumeResult {
         if (!snapshot.matches("([0-9a-f]{64})?")
                 || !consistency.matches("[a-z]{0,20}")
+                || !action.matches("[a-z]{0,20}")
                 || bytes < 0
                 || snapshot.isEmpty() != consistency.isEmpty()) {
             throw new IllegalArgumentException("invalid result");
@@ -30,10 +43,15 @@ public record VolumeResult(
 
     /** A result without a snapshot. */
     public static VolumeResult of(String volume, String error) {
-        return new VolumeResult(volume, "", "", 0, 0, error);
+        return new VolumeResult(volume, "", "", 0, 0, error, null, "");
+    }
+
+    /** The result of a restore or clean-up that has succeeded. */
+    public static VolumeResult done(String volume, String action) {
+        return new VolumeResult(volume, "", "", 0, 0, "", null, action);
     }
 
     public VolumeResult withError(String reason) {
-        return new VolumeResult(volume, snapshot, consistency, bytes, freezeMillis, reason);
+        return new VolumeResult(volume, snapshot, consistency, bytes, freezeMillis, reason, position, action);
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.backups.node;
 
+import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.model.Quantity;
 import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.replication.VolumePaths;
@@ -14,7 +15,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A local-path volume, or a replicated one on its owner's node. It is part of the manifest's format.
+ * A local-path volume, a static one that has opted in, or a replicated one on its owner's node. It is part of the manifest's format.
  *
  * @param object the PersistentVolume as JSON, without the fields that the API server sets
  * @param excluded true if its claim opts out of backups
@@ -29,6 +30,9 @@ public record LocalVolume(
     public static final String NODE = "local.path.provisioner/selected-node";
     public static final String HOST_NAME = "kubernetes.io/hostname";
 
+    /** With {@code false} on a claim, or {@code true} on a static volume. */
+    public static final String BACKUP = "kvorum.io/backup";
+
     /** Returns empty for another provisioner's volume, and for one that is about to be deleted. */
     public static Optional<LocalVolume> of(JsonNode object) {
         JsonNode metadata = object.path("metadata");
@@ -38,13 +42,17 @@ public record LocalVolume(
         boolean isDiscarded = object.at("/status/phase").asString("").equals("Released")
                 && spec.path("persistentVolumeReclaimPolicy").asString("").equals("Delete");
         boolean isMigrationTarget = spec.at("/claimRef/name").asString("").endsWith(ReplicatedVolume.MIGRATING);
-        if (path.isEmpty()
-                || isMigrationTarget
-                || isDiscarded
-                || !List.of("rancher.io/local-path", ReplicatedVolume.PROVISIONER)
-                        .contains(metadata.path("annotations")
-                                .path("pv.kubernetes.io/provisioned-by")
-                                .asString(""))) {
+        boolean isShared = spec.path("nodeAffinity").findValue("values") == null;
+        boolean isStatic = !List.of("rancher.io/local-path", ReplicatedVolume.PROVISIONER)
+                .contains(metadata.path("annotations")
+                        .path("pv.kubernetes.io/provisioned-by")
+                        .asString(""));
+        // Without a node affinity, each node has another directory at that path.
+        boolean hasOptedIn =
+                metadata.path("annotations").path(BACKUP).asString("").equals("true")
+                        && !isShared
+                        && !spec.path("volumeMode").asString("").equals("Block");
+        if (path.isEmpty() || isMigrationTarget || isDiscarded || (isStatic && !hasOptedIn)) {
             return Optional.empty();
         }
         var volume = new NodeJob.Volume(
@@ -52,10 +60,11 @@ public record LocalVolume(
                 spec.at("/claimRef/namespace").asString(""),
                 spec.at("/claimRef/name").asString(""),
                 path,
-                spec.path("nodeAffinity").findValue("values") == null,
+                isShared,
                 Quantity.parse(spec.at("/capacity/storage").asString("0"))
                         .amount()
-                        .longValue());
+                        .longValue(),
+                isStatic);
         String node = metadata.path("labels").has(ReplicatedVolume.PROVISIONER)
                 ? ReplicatedVolume.of(object)
                         .map(found -> found.record().owner().node())
@@ -88,6 +97,23 @@ public record LocalVolume(
 
     public boolean hasCopies() {
         return Path.of(volume.path()).startsWith(VolumePaths.LINKS);
+    }
+
+    /** Identifies the data. It is the name of the volume that first had it, before any restore or migration. */
+    public String origin() {
+        return object.contains(VolumeAnnotations.DATA_ORIGIN)
+                ? json().at("/metadata/annotations")
+                        .path(VolumeAnnotations.DATA_ORIGIN)
+                        .asString(volume.name())
+                : volume.name();
+    }
+
+    public LocalVolume withOrigin(String origin) {
+        ObjectNode changed = json();
+        changed.withObject("/metadata/annotations").put(VolumeAnnotations.DATA_ORIGIN, origin);
+        return origin.equals(origin())
+                ? this
+                : new LocalVolume(volume, node, changed.toString(), claimLabels, excluded, created);
     }
 
     public ObjectNode json() {

@@ -19,14 +19,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -37,6 +38,9 @@ import tools.jackson.databind.json.JsonMapper;
 public final class NodeJobs {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
     private static final Duration SILENCE_LIMIT = Duration.ofSeconds(90);
+
+    /** The time for a node to end its job after the timeout. */
+    private static final Duration GRACE = Duration.ofSeconds(30);
     /** restic uses three connections. The limit keeps one node from taking all threads of a target. */
     private static final int MAX_REQUESTS = 6;
 
@@ -49,7 +53,8 @@ public final class NodeJobs {
             NodeJob job,
             Map<String, NodeAccess> repositories,
             Semaphore requests,
-            BlockingQueue<List<VolumeResult>> results) {}
+            Map<String, VolumeResult> results,
+            CountDownLatch end) {}
 
     private final UnaryOperator<String> kubelets;
     private final String serverUrls;
@@ -90,29 +95,38 @@ public final class NodeJobs {
                     .ifPresent(files -> repositories.put(
                             each.item().volume().name(), new NodeAccess(files, kind == NodeJob.Kind.BACKUP)));
         }
-        var job = new NodeJob(kind, assignments.stream().map(Assignment::item).toList());
+        var job = new NodeJob(kind, assignments.stream().map(Assignment::item).toList(), timeout.toSeconds());
         var grant = new Grant(
-                node, holders.apply(node), job, repositories, new Semaphore(MAX_REQUESTS), new ArrayBlockingQueue<>(1));
-        Stream<String> names = job.items().stream().map(item -> item.volume().name());
+                node,
+                holders.apply(node),
+                job,
+                repositories,
+                new Semaphore(MAX_REQUESTS),
+                new ConcurrentHashMap<>(),
+                new CountDownLatch(1));
         String id = UUID.randomUUID().toString();
         grants.put(id, grant);
+        String failure = "the node reported no result";
         try {
-            List<VolumeResult> results = assignments.isEmpty() ? List.of() : await(id, grant, progress);
-            return names.map(name -> results.stream()
-                            .filter(each -> name.equals(each.volume()))
-                            .findFirst()
-                            .orElse(VolumeResult.of(name, "the node reported no result")))
-                    .toList();
+            if (!assignments.isEmpty()) {
+                await(id, grant, progress);
+            }
         } catch (BackupFailed e) {
-            return names.map(name -> VolumeResult.of(name, "node %s: %s".formatted(node, e.getMessage())))
-                    .toList();
+            failure = "node %s: %s".formatted(node, e.getMessage());
         } finally {
             grants.remove(id);
             repositories.values().forEach(NodeAccess::revoke);
         }
+        String reason = failure;
+        return job.items().stream()
+                .map(item -> grant.results()
+                        .getOrDefault(
+                                item.volume().name(),
+                                VolumeResult.of(item.volume().name(), reason)))
+                .toList();
     }
 
-    private List<VolumeResult> await(String id, Grant grant, Consumer<String> progress) throws InterruptedException {
+    private void await(String id, Grant grant, Consumer<String> progress) throws InterruptedException {
         String path = "/api/v1/nodes/%s/proxy/backup?job=%s&backup=%b&server=%s"
                 .formatted(
                         grant.node(),
@@ -121,7 +135,7 @@ public final class NodeJobs {
                         URLEncoder.encode(serverUrls, StandardCharsets.UTF_8));
         long start = System.nanoTime();
         long lastResponse = start;
-        while (System.nanoTime() - start < timeout.toNanos()) {
+        while (System.nanoTime() - start < timeout.plus(GRACE).toNanos()) {
             try {
                 report(JsonMapper.shared().readTree(kubelets.apply(path)), progress);
                 lastResponse = System.nanoTime();
@@ -133,9 +147,8 @@ public final class NodeJobs {
                     throw new BackupFailed("its kubelet does not respond", e);
                 }
             }
-            List<VolumeResult> results = grant.results().poll(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-            if (results != null) {
-                return results;
+            if (grant.end().await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                return;
             }
         }
         throw new BackupFailed("it did not finish within --backup-timeout");
@@ -172,16 +185,24 @@ public final class NodeJobs {
             } else if (exchange.method().equals("GET")) {
                 ServerJson.respond(exchange, 200, grant.job());
             } else {
-                ServerJson.respond(
-                        exchange,
-                        200,
-                        grant.results()
-                                .offer(List.of(JsonMapper.shared().readValue(exchange.body(), VolumeResult[].class))));
+                receiveResults(grant, exchange);
             }
         } catch (JacksonException _) {
             throw new RequestRejected(400, "the results are invalid");
         } finally {
             grant.requests().release();
         }
+    }
+
+    private static void receiveResults(Grant grant, Exchange exchange) throws IOException {
+        Set<String> volumes =
+                grant.job().items().stream().map(item -> item.volume().name()).collect(Collectors.toSet());
+        Stream.of(ServerJson.read(exchange.body().readAllBytes(), VolumeResult[].class))
+                .filter(result -> result != null && volumes.contains(result.volume()))
+                .forEach(result -> grant.results().put(result.volume(), result));
+        if (exchange.query().first(NodeJob.PARTIAL).isEmpty()) {
+            grant.end().countDown();
+        }
+        ServerJson.respond(exchange, 200, true);
     }
 }

@@ -4,6 +4,8 @@ import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.kvorum.client.Json;
 import io.kvorum.client.objects.TrustedPlacement;
 import io.kvorum.client.volume.VolumeMatch;
+import io.kvorum.replication.Copy;
+import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.status.workload.ObjectSource;
 import java.io.IOException;
 import java.util.Collection;
@@ -12,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -32,7 +35,7 @@ public final class SiteInventory {
         }
     }
 
-    private record Claim(String key, Map<String, String> labels, boolean isExcluded) {}
+    private record Claim(String key, Map<String, String> labels, boolean isExcluded, String volume) {}
 
     private final Callable<List<Optional<LocalVolume>>> volumes;
     private final Callable<List<Claim>> claims;
@@ -60,6 +63,26 @@ public final class SiteInventory {
                         .orElse(volume))
                 .sorted(Comparator.comparing(volume -> volume.volume().claimKey()))
                 .toList();
+    }
+
+    /** Returns the bound claims that have not opted out, and whose volumes are of a kind that no backup saves. */
+    public List<String> unsavedClaims() throws IOException {
+        Set<String> known = list(volumes).stream()
+                .flatMap(Optional::stream)
+                .map(each -> each.volume().name())
+                .collect(Collectors.toSet());
+        return list(claims).stream()
+                .filter(claim -> !claim.isExcluded() && !claim.volume().isEmpty() && !known.contains(claim.volume()))
+                .map(Claim::key)
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the nodes with a copy of a replicated volume, or else the volume's own node. */
+    public static List<String> nodesOf(LocalVolume volume) {
+        return ReplicatedVolume.of(volume.json())
+                .map(found -> found.record().copies().stream().map(Copy::node).toList())
+                .orElse(List.of(volume.node()));
     }
 
     public List<SiteNode> nodes() throws IOException {
@@ -122,9 +145,12 @@ public final class SiteInventory {
                 isEphemeral
                         || "true".equals(labels.get("velero.io/exclude-from-backup"))
                         || metadata.path("annotations")
-                                .path("kvorum.io/backup")
+                                .path(LocalVolume.BACKUP)
                                 .asString("")
-                                .equals("false"));
+                                .equals("false"),
+                claim.at("/status/phase").asString("").equals("Bound")
+                        ? claim.at("/spec/volumeName").asString("")
+                        : "");
     }
 
     private static SiteNode readNode(JsonNode node) {

@@ -95,6 +95,14 @@ public final class BackupCatalogue implements AutoCloseable {
         return keys;
     }
 
+    /** Returns the same backups, which only the token opens, as in a recovery. Closing either catalogue closes both. */
+    BackupCatalogue withTokenOnly() {
+        var other = new BackupCatalogue(target, new BackupKeys(keys.token(), ""), cache);
+        copies.forEach(copy -> other.add(copy.repository().location(), copy.snapshot(), copy.manifest()));
+        other.problems.putAll(problems);
+        return other;
+    }
+
     public ClusterRepository repository(Location location) {
         return new ClusterRepository(target, location, keys);
     }

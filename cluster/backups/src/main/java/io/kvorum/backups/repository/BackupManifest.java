@@ -2,8 +2,10 @@ package io.kvorum.backups.repository;
 
 import io.kvorum.backups.storage.BackupTarget;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -16,6 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param sequence orders the backups of a target regardless of clocks
  * @param slot the scheduled time in epoch seconds, or {@link #ON_DEMAND}
  * @param datastore false if the datastore is external, and so has no snapshot
+ * @param context null in a backup of release 1.0
  */
 public record BackupManifest(
         int format,
@@ -25,16 +28,47 @@ public record BackupManifest(
         Instant time,
         long slot,
         boolean datastore,
-        List<SavedVolume> volumes) {
+        List<SavedVolume> volumes,
+        @Nullable Context context) {
     public static final int FORMAT = 1;
     public static final long ON_DEMAND = -1;
+
+    /**
+     * The circumstances of a backup.
+     *
+     * @param losses newest first
+     * @param unsaved the first bound claims whose volumes are of a kind that no backup saves
+     * @param servers the URLs at which a restore looks for the running site
+     * @param caHash recognizes the site there
+     */
+    public record Context(
+            BackupWriter writer, List<DataLoss> losses, List<String> unsaved, List<String> servers, String caHash) {}
+
+    public BackupWriter writer() {
+        return context == null ? BackupWriter.FIRST : context.writer();
+    }
+
+    public List<String> unsaved() {
+        return context == null ? List.of() : context.unsaved();
+    }
+
+    /** Returns the claim's newest volume, because a retained one may name the same claim as its successor. */
+    public Optional<SavedVolume> volumeOf(String claim) {
+        return volumes.stream()
+                .filter(each -> each.claim().equals(claim))
+                .max(Comparator.comparing(each -> each.source().created()));
+    }
 
     public Optional<SavedVolume> volume(String volume) {
         return volumes.stream().filter(each -> each.name().equals(volume)).findFirst();
     }
 
     public BackupManifest withVolumes(List<SavedVolume> saved) {
-        return new BackupManifest(format, name, cluster, sequence, time, slot, datastore, saved);
+        return new BackupManifest(format, name, cluster, sequence, time, slot, datastore, saved, context);
+    }
+
+    public BackupManifest with(Context other) {
+        return new BackupManifest(format, name, cluster, sequence, time, slot, datastore, volumes, other);
     }
 
     /** Returns the output of {@code k3s backup list}, which has no passwords. */
@@ -45,7 +79,9 @@ public record BackupManifest(
                 .put("target", target.text())
                 .put("cluster", cluster)
                 .put("time", time.toString())
-                .put("datastore", datastore);
+                .put("datastore", datastore)
+                .put("writer", writer().id());
+        unsaved().forEach(json.putArray("unsavedClaims")::add);
         ArrayNode list = json.putArray("volumes");
         volumes.stream()
                 .filter(each -> !each.source().excluded())

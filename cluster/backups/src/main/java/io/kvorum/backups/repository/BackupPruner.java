@@ -7,8 +7,10 @@ import io.kvorum.restic.Restic;
 import io.kvorum.restic.ResticFailed;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -20,7 +22,8 @@ import java.util.stream.Collectors;
  */
 public final class BackupPruner {
     private final BackupCatalogue catalogue;
-    private final List<String> damaged;
+    private final Set<String> damaged;
+    private final boolean isAlone;
     private final Consumer<String> progress;
     private final List<String> problems = new ArrayList<>();
 
@@ -28,11 +31,20 @@ public final class BackupPruner {
         void run(String... arguments) throws IOException, InterruptedException;
     }
 
-    /** @param damaged the repositories that restic cannot prune. Each is deleted with its last backup. */
-    public BackupPruner(BackupCatalogue catalogue, List<String> damaged, Consumer<String> progress) {
-        this.damaged = damaged;
+    /**
+     * @param damaged the repositories that restic cannot prune. Each is deleted with its last backup.
+     * @param isAlone false if another writer may be uploading what no manifest names yet
+     */
+    public BackupPruner(BackupCatalogue catalogue, List<String> damaged, boolean isAlone, Consumer<String> progress) {
+        this.damaged = new LinkedHashSet<>(damaged);
+        this.isAlone = isAlone;
         this.catalogue = catalogue;
         this.progress = progress;
+    }
+
+    /** Includes the repositories that this pruner has found damaged. */
+    public List<String> damaged() {
+        return List.copyOf(damaged);
     }
 
     /**
@@ -57,7 +69,8 @@ public final class BackupPruner {
             }
             for (String directory : location.files().directories("volumes")) {
                 String repository = "volumes/" + directory;
-                if (repository.startsWith(BackupKeys.repositoryPrefix(cluster)) || dropped.containsKey(repository)) {
+                if ((isAlone && repository.startsWith(BackupKeys.repositoryPrefix(cluster)))
+                        || dropped.containsKey(repository)) {
                     clean(
                             location,
                             repository,
@@ -86,7 +99,7 @@ public final class BackupPruner {
         boolean losesBackup = false;
         for (RepositoryFiles.Entry snapshot : files.list("snapshots")) {
             Predicate<SavedVolume> names = volume -> volume.result().snapshot().equals(snapshot.name());
-            if (kept.stream().noneMatch(names)) {
+            if (kept.stream().noneMatch(names) && (isAlone || dropped.stream().anyMatch(names))) {
                 files.delete("snapshots/" + snapshot.name());
                 losesBackup |= dropped.stream().anyMatch(names);
             }
@@ -97,9 +110,21 @@ public final class BackupPruner {
             Restic restic = catalogue
                     .target()
                     .restic(location, repository, kept.getFirst().password());
-            prune(
-                    kept.getFirst().claim(),
-                    arguments -> restic.command(arguments).run());
+            prune(kept.getFirst().claim(), arguments -> {
+                check(repository, restic);
+                restic.command(arguments).run();
+            });
+        }
+    }
+
+    private void check(String repository, Restic restic) throws IOException, InterruptedException {
+        try {
+            new UploadLog(restic.files()).check(restic);
+        } catch (ResticFailed e) {
+            if (e.isAboutRepository()) {
+                damaged.add(repository);
+            }
+            throw e;
         }
     }
 

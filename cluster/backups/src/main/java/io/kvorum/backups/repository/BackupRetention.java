@@ -1,23 +1,39 @@
 package io.kvorum.backups.repository;
 
+import java.time.DayOfWeek;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
-/** Selects the backups to delete. Stateless. */
-public final class BackupRetention {
-    private BackupRetention() {}
+/**
+ * Selects the backups to delete. Pure.
+ *
+ * @param count the number of scheduled backups, and of on-demand ones, to keep; 0 keeps all
+ * @param weeks the number of weeks whose last backup is kept too
+ * @param months the same for months
+ */
+public record BackupRetention(int count, int weeks, int months) {
+    public static final BackupRetention DEFAULT = new BackupRetention(14, 5, 12);
+
+    public static BackupRetention ofCount(int count) {
+        return new BackupRetention(count, 0, 0);
+    }
 
     /**
-     * Keeps the given number of scheduled backups, as many on-demand ones, and the last copies of each volume that still exists. An
-     * attempt that a repetition has replaced does not count.
+     * Also keeps the last copies of each volume that still exists. An attempt that a repetition has replaced does not count.
      *
      * @param backups of one cluster, newest first
-     * @param count 0 for all
+     * @param needed the names of further backups to keep
      */
-    public static List<BackupManifest> expired(List<BackupManifest> backups, int count) {
+    public List<BackupManifest> expired(List<BackupManifest> backups, Collection<String> needed) {
         Set<BackupManifest> kept = new HashSet<>();
         for (boolean isOnDemand : List.of(true, false)) {
             backups.stream()
@@ -34,7 +50,35 @@ public final class BackupRetention {
                     newestWith(backups, volume.name(), SavedVolume::hasGoodData).ifPresent(kept::add);
                     newestWith(backups, volume.name(), SavedVolume::hasData).ifPresent(kept::add);
                 });
-        return backups.stream().filter(each -> !kept.contains(each)).toList();
+        kept.addAll(lastOfEach(backups, weeks, day -> day.with(DayOfWeek.MONDAY)));
+        kept.addAll(lastOfEach(backups, months, day -> day.withDayOfMonth(1)));
+        return backups.stream()
+                .filter(each -> !kept.contains(each) && !needed.contains(each.name()))
+                .toList();
+    }
+
+    /** Prefers a backup in which no volume has failed. */
+    private static Collection<BackupManifest> lastOfEach(
+            List<BackupManifest> backups, int periods, UnaryOperator<LocalDate> start) {
+        Map<LocalDate, BackupManifest> last = new LinkedHashMap<>();
+        for (BackupManifest backup : backups) {
+            last.merge(
+                    start.apply(LocalDate.ofInstant(backup.time(), ZoneOffset.UTC)),
+                    backup,
+                    (later, earlier) -> isComplete(later) || !isComplete(earlier) ? later : earlier);
+        }
+        return last.values().stream().limit(periods).toList();
+    }
+
+    private static boolean isComplete(BackupManifest backup) {
+        return backup.volumes().stream()
+                .allMatch(volume -> volume.result().error().isEmpty());
+    }
+
+    /** Finds the newest consistent copy of a volume, or else the newest one. */
+    public static Optional<BackupManifest> bestWith(List<BackupManifest> backups, String volume) {
+        return newestWith(backups, volume, SavedVolume::hasGoodData)
+                .or(() -> newestWith(backups, volume, SavedVolume::hasData));
     }
 
     public static Optional<BackupManifest> newestWith(

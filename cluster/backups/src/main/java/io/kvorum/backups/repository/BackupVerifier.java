@@ -1,6 +1,7 @@
 package io.kvorum.backups.repository;
 
 import io.kvorum.backups.storage.Location;
+import io.kvorum.restic.Restic;
 import io.kvorum.restic.ResticFailed;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
@@ -11,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Reads, decrypts and checks all data in the repositories of one backup. Not thread-safe. */
+/** Reads, decrypts and checks all data in the repositories of one backup, with only the token. Not thread-safe. */
 public final class BackupVerifier {
     /** @param damaged the volume repositories that must not get further backups, which would reuse their damaged data */
     public record Report(List<String> problems, List<String> damaged) {}
@@ -21,7 +22,7 @@ public final class BackupVerifier {
     private final Report report = new Report(new ArrayList<>(), new ArrayList<>());
 
     public BackupVerifier(BackupCatalogue catalogue, Consumer<String> progress) {
-        this.catalogue = catalogue;
+        this.catalogue = catalogue.withTokenOnly();
         this.progress = progress;
     }
 
@@ -59,11 +60,10 @@ public final class BackupVerifier {
 
     private void verify(SavedVolume volume, BackupManifest backup) throws IOException, InterruptedException {
         // If this backup lacks the volume, a restore would use an earlier one.
-        SavedVolume saved = volume.hasData()
-                ? volume
-                : BackupRetention.newestWith(catalogue.backupsOf(backup.cluster()), volume.name(), SavedVolume::hasData)
-                        .flatMap(other -> other.volume(volume.name()))
-                        .orElse(volume);
+        BackupManifest source = BackupRetention.newestWith(
+                        BackupHistory.until(catalogue.backups(), backup).line(), volume.name(), SavedVolume::hasData)
+                .orElse(backup);
+        SavedVolume saved = source.volume(volume.name()).orElseThrow();
         Optional<Location> location = catalogue.locate(saved);
         if (location.isEmpty()) {
             report.problems()
@@ -71,9 +71,9 @@ public final class BackupVerifier {
             return;
         }
         try {
-            catalogue
-                    .target()
-                    .restic(location.get(), saved.repository(), saved.password())
+            Restic restic = catalogue.target().restic(location.get(), saved.repository(), saved.password());
+            restic.withFiles(new UploadLog(restic.files())
+                            .asOf(source.sequence(), saved.result().snapshot()))
                     .command("check", "--read-data", "--no-lock")
                     .checking(() -> progress.accept("verifying " + saved.claim()))
                     .run();

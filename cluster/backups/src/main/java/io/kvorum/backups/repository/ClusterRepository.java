@@ -2,6 +2,7 @@ package io.kvorum.backups.repository;
 
 import io.kvorum.backups.storage.Location;
 import io.kvorum.backups.storage.OpenTarget;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.Sha256;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.RepositoryFiles;
@@ -11,6 +12,7 @@ import io.kvorum.restic.ResticFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,14 +37,20 @@ public record ClusterRepository(OpenTarget target, Location location, BackupKeys
 
     private static final String MANIFEST = "manifest.json";
     private static final int MAX_MANIFEST_CHARS = 8 << 20;
+    private static final String WRITER = "writer:";
 
-    /** Creates the repository if needed, and makes the current token the only one that opens it. */
-    public void prepare(RepositorySetup setup) throws IOException, InterruptedException {
+    /** @param mark see {@link BackupKeys#mark} */
+    private record TokenKey(String mark, String writer) {}
+
+    /** Creates the repository if needed, and makes the current token open it. Removes the other tokens, unless another writer may need them. */
+    public void prepare(RepositorySetup setup, BackupHistory history, Instant now)
+            throws IOException, InterruptedException {
         setup.prepare(restic(keys.key()));
-        Map<String, String> marks = tokenKeys();
-        if (!marks.containsValue(keys.mark())) {
+        Map<String, TokenKey> existing = tokenKeys();
+        String writer = WRITER + history.writer().id();
+        if (existing.values().stream().noneMatch(key -> key.mark().equals(keys.mark()))) {
             try {
-                addKey(keys.key(), keys.token(), keys.mark());
+                addTokenKey(writer);
             } catch (ResticFailed e) {
                 if (e.exitCode() != ResticFailed.WRONG_PASSWORD) {
                     throw e;
@@ -54,11 +62,12 @@ public record ClusterRepository(OpenTarget target, Location location, BackupKeys
                         "add",
                         "--new-password-file=/dev/stdin",
                         "--user=cluster");
-                addKey(keys.key(), keys.token(), keys.mark());
+                addTokenKey(writer);
             }
         }
-        for (Map.Entry<String, String> key : marks.entrySet()) {
-            if (!key.getValue().equals(keys.mark())) {
+        for (Map.Entry<String, TokenKey> key : existing.entrySet()) {
+            if (!key.getValue().mark().equals(keys.mark())
+                    && (key.getValue().writer().equals(writer) || history.isAlone(now))) {
                 files().delete("keys/" + key.getKey());
             }
         }
@@ -81,7 +90,7 @@ public record ClusterRepository(OpenTarget target, Location location, BackupKeys
         if (json.path("format").asInt(0) != BackupManifest.FORMAT) {
             throw new IOException("a later release has written it");
         }
-        return JsonMapper.shared().treeToValue(json, BackupManifest.class);
+        return ServerJson.read(json, BackupManifest.class);
     }
 
     /** Downloads a backup's files, and returns their directory. */
@@ -109,7 +118,7 @@ public record ClusterRepository(OpenTarget target, Location location, BackupKeys
             }
         }
         throw new BackupFailed(
-                "the token does not open the backups in %s; they need the token that their cluster had when it last reached this target"
+                "the token does not open the backups in %s; they need the token that their cluster had at its last backup to this target"
                         .formatted(target.target()));
     }
 
@@ -119,28 +128,30 @@ public record ClusterRepository(OpenTarget target, Location location, BackupKeys
         return Optional.ofNullable(last.get()).orElseThrow(() -> new IOException("restic printed no result"));
     }
 
-    private void addKey(String known, String added, String user) throws IOException, InterruptedException {
-        restic(known)
-                .command("key", "add", "--new-password-file=/dev/stdin", "--user=" + user)
-                .withInput(added)
+    private void addTokenKey(String writer) throws IOException, InterruptedException {
+        restic(keys.key())
+                .command("key", "add", "--new-password-file=/dev/stdin", "--user=" + keys.mark(), "--host=" + writer)
+                .withInput(keys.token())
                 .run();
     }
 
-    /** Returns the {@link BackupKeys#mark} of each key for a token, by its ID. A key's user name is not encrypted. */
-    private Map<String, String> tokenKeys() throws IOException {
-        Map<String, String> marks = new TreeMap<>();
+    /** Returns the keys for a token, by their IDs. A key's user and host names are not encrypted. */
+    private Map<String, TokenKey> tokenKeys() throws IOException {
+        Map<String, TokenKey> found = new TreeMap<>();
         for (RepositoryFiles.Entry key : files().list("keys")) {
             files().read("keys/" + key.name(), new RepositoryFiles.Span(0, 4096), (length, content) -> {
                 byte[] bytes = content.readNBytes((int) length);
                 if (Sha256.hex(bytes).equals(key.name())) {
-                    marks.put(
+                    JsonNode json = JsonMapper.shared().readTree(bytes);
+                    String host = json.path("hostname").asString("");
+                    found.put(
                             key.name(),
-                            JsonMapper.shared().readTree(bytes).path("username").asString(""));
+                            new TokenKey(json.path("username").asString(""), host.startsWith(WRITER) ? host : WRITER));
                 }
             });
         }
-        marks.values().removeIf(user -> !user.startsWith("token-"));
-        return marks;
+        found.values().removeIf(key -> !key.mark().startsWith("token-"));
+        return found;
     }
 
     private Restic restic(String password) {

@@ -50,7 +50,7 @@ public final class RepositorySetup {
 
     /** Deletes a repository in an order that leaves it usable after an interruption. */
     static void delete(RepositoryFiles files) throws IOException {
-        for (String type : List.of("snapshots", "index", "data", "locks")) {
+        for (String type : List.of("snapshots", "index", "data", "locks", UploadLog.DIRECTORY)) {
             deleteAll(files, type);
         }
         files.delete("config");

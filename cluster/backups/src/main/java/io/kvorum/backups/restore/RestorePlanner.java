@@ -2,8 +2,6 @@ package io.kvorum.backups.restore;
 
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.SiteInventory;
-import io.kvorum.backups.repository.BackupCatalogue;
-import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.SavedVolume;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.job.NodeJob;
@@ -11,36 +9,31 @@ import io.kvorum.supervisor.ClusterApi;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Turns a {@link RestoreOrder} into requests, without changing anything. Not thread-safe. */
+/** Turns a {@link RestoreOrder} into requests, without changing anything. Used once. */
 public final class RestorePlanner {
     /** @param problems the volumes of the node that cannot be restored */
-    public record Plan(List<RestoreRequest> requests, List<String> problems) {}
-
-    private record Candidate(RestoreRequest.Source source, SavedVolume saved) {}
+    public record Plan(List<RestoreRequest> requests, List<String> problems, List<String> notes) {}
 
     private final RestoreOrder order;
-    private final List<BackupCatalogue> catalogues;
-    private final String cluster;
+    private final List<CopySelector.Target> targets;
+    private final Plan plan = new Plan(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     private final SiteInventory site;
     private final VolumeObjects objects;
 
-    public RestorePlanner(
-            RestoreOrder order, List<BackupCatalogue> catalogues, String cluster, SiteInventory site, ClusterApi api) {
+    public RestorePlanner(RestoreOrder order, List<CopySelector.Target> targets, SiteInventory site, ClusterApi api) {
         this.order = order;
-        this.catalogues = catalogues;
-        this.cluster = cluster;
+        this.targets = targets;
         this.site = site;
         this.objects = new VolumeObjects(api);
     }
 
     public Plan plan() throws IOException {
-        var plan = new Plan(new ArrayList<>(), new ArrayList<>());
+
         for (String claim : order.claims()) {
             plan.requests().add(forClaim(claim));
         }
@@ -48,7 +41,7 @@ public final class RestorePlanner {
             if (!order.node().isEmpty()
                     && volume.node().equals(order.node())
                     && !volume.volume().isShared()) {
-                addVolumeOfNode(volume, plan);
+                addVolumeOfNode(volume);
             }
         }
         if (plan.requests().isEmpty() && plan.problems().isEmpty()) {
@@ -58,16 +51,21 @@ public final class RestorePlanner {
         return plan;
     }
 
-    private void addVolumeOfNode(LocalVolume volume, Plan plan) throws IOException {
-        Optional<Candidate> found =
+    private void addVolumeOfNode(LocalVolume volume) throws IOException {
+        Optional<CopySelector.Copy> found =
                 select(saved -> saved.name().equals(volume.volume().name()));
-        if (found.isPresent()) {
-            plan.requests().add(intoExisting(found.get().source(), volume));
+        if (found.isPresent() && !found.get().alternatives().isEmpty()) {
+            plan.problems().add(found.get().ambiguity());
+        } else if (found.isPresent()) {
+            plan.requests()
+                    .add(intoExisting(
+                            found.get().source(),
+                            volume.withOrigin(found.get().saved().source().origin())));
         } else if (volume.excluded()) {
             plan.requests()
                     .add(intoExisting(
                             new RestoreRequest.Source(
-                                    catalogues.getFirst().target().target().text(), "", "", Instant.EPOCH, "", 0),
+                                    targets.getFirst().target().text(), "", "", Instant.EPOCH, "", 0),
                             volume));
         } else {
             plan.problems().add(missing(volume.volume().claimKey()));
@@ -75,14 +73,18 @@ public final class RestorePlanner {
     }
 
     private RestoreRequest forClaim(String claim) throws IOException {
-        Candidate found =
+        CopySelector.Copy found =
                 select(saved -> saved.claim().equals(claim)).orElseThrow(() -> new BackupFailed(missing(claim)));
+        if (!found.alternatives().isEmpty()) {
+            throw new BackupFailed(found.ambiguity());
+        }
         String wanted = order.toClaim().isEmpty() ? claim : order.toClaim();
         Optional<ObjectNode> existing = objects.findClaim(wanted);
         String bound =
                 existing.map(each -> each.at("/spec/volumeName").asString("")).orElse("");
         if (bound.isEmpty()) {
-            LocalVolume created = VolumeObjects.newVolume(found.saved().source(), wanted, existing);
+            LocalVolume created =
+                    withOrigin(VolumeObjects.newVolume(found.saved().source(), wanted, existing), found);
             if (existing.isEmpty()) {
                 objects.checkClaimCreation(created);
             }
@@ -90,7 +92,7 @@ public final class RestorePlanner {
                     found.source(),
                     created,
                     node(created),
-                    new RestoreRequest.Options(NodeJob.Existing.REJECT, existing.isEmpty(), false));
+                    RestoreRequest.Options.ofCommand(NodeJob.Existing.REJECT, existing.isEmpty()));
         }
         // A claim's owner can name any volume, so the volume must name the claim too.
         return intoExisting(
@@ -99,9 +101,18 @@ public final class RestorePlanner {
                         .filter(each -> each.volume().name().equals(bound)
                                 && each.volume().claimKey().equals(wanted))
                         .findFirst()
+                        .map(volume -> withOrigin(volume, found))
                         .orElseThrow(() -> new BackupFailed(
                                 "the claim %s has no local-path or replicated volume; restore under another name with --to-claim"
                                         .formatted(wanted))));
+    }
+
+    /** The data of another claim is a copy, which starts its own history. */
+    private static LocalVolume withOrigin(LocalVolume volume, CopySelector.Copy from) {
+        return volume.withOrigin(
+                volume.volume().claimKey().equals(from.saved().claim())
+                        ? from.saved().source().origin()
+                        : volume.volume().name());
     }
 
     private RestoreRequest intoExisting(RestoreRequest.Source source, LocalVolume volume) throws IOException {
@@ -117,7 +128,7 @@ public final class RestorePlanner {
         NodeJob.Existing existing = source.consistency().isEmpty()
                 ? NodeJob.Existing.KEEP
                 : order.replace() ? NodeJob.Existing.REPLACE : NodeJob.Existing.REJECT;
-        return RestoreRequest.of(source, volume, node, new RestoreRequest.Options(existing, false, false));
+        return RestoreRequest.of(source, volume, node, RestoreRequest.Options.ofCommand(existing, false));
     }
 
     private String node(LocalVolume volume) throws IOException {
@@ -131,40 +142,8 @@ public final class RestorePlanner {
                         new BackupFailed("node %s is not Ready; select another with --to-node".formatted(wanted)));
     }
 
-    /** Selects the newest reachable copy, and prefers a consistent one. Within a target, the order does not depend on clocks. */
-    private Optional<Candidate> select(Predicate<SavedVolume> matches) throws IOException {
-        for (Predicate<SavedVolume> wanted : List.of(matches.and(SavedVolume::hasGoodData), matches)) {
-            List<Candidate> found = new ArrayList<>();
-            for (BackupCatalogue catalogue : catalogues) {
-                newest(catalogue, wanted).ifPresent(found::add);
-            }
-            if (!found.isEmpty()) {
-                return found.stream()
-                        .max(Comparator.comparing(each -> each.saved().time()));
-            }
-        }
-        return Optional.empty();
-    }
-
-    private Optional<Candidate> newest(BackupCatalogue catalogue, Predicate<SavedVolume> wanted) throws IOException {
-        for (BackupManifest backup : order.backup().isEmpty()
-                ? catalogue.backupsOf(cluster)
-                : catalogue.named(order.backup()).stream().toList()) {
-            // A retained volume may name the same claim as its successor.
-            for (SavedVolume saved : backup.volumes().stream()
-                    .filter(wanted)
-                    .sorted(Comparator.comparing(
-                                    (SavedVolume each) -> each.source().created())
-                            .reversed())
-                    .limit(1)
-                    .toList()) {
-                if (catalogue.locate(saved).isPresent()) {
-                    return Optional.of(new Candidate(
-                            RestoreRequest.Source.of(catalogue.target().target(), backup, saved), saved));
-                }
-            }
-        }
-        return Optional.empty();
+    private Optional<CopySelector.Copy> select(Predicate<SavedVolume> matches) throws IOException {
+        return new CopySelector(targets, order.backup(), plan.notes()::add).select(matches);
     }
 
     private String missing(String claim) {

@@ -5,6 +5,7 @@ import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.SavedVolume;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.restic.job.NodeJob;
+import io.kvorum.restic.job.VolumeResult;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param destination the volume that gets the data, on the node that it had before
  * @param node the node that gets the data; empty until one is selected
  * @param pods the pods without a controller, as JSON, that must be created again on that node
+ * @param action see {@link VolumeResult#action}
  */
 public record RestoreRequest(
         String id,
@@ -27,7 +29,8 @@ public record RestoreRequest(
         Options options,
         Stage stage,
         String error,
-        List<String> pods) {
+        List<String> pods,
+        String action) {
     /** The steps in their order. A failed or cancelled download skips {@code MOVE}. */
     public enum Stage {
         /** Written into the snapshot by a site restore, and not yet seen by a server. */
@@ -51,8 +54,21 @@ public record RestoreRequest(
         }
     }
 
-    /** @param retried true for a site restore, for which no command waits */
-    public record Options(NodeJob.Existing existing, boolean createsClaim, boolean retried) {}
+    /**
+     * @param retried true for a site restore, for which no command waits
+     * @param checksLineage true to keep existing data only if it continues the saved volume
+     * @param waitsForNode true to wait for the previous node until it is deleted
+     */
+    public record Options(
+            NodeJob.Existing existing,
+            boolean createsClaim,
+            boolean retried,
+            boolean checksLineage,
+            boolean waitsForNode) {
+        static Options ofCommand(NodeJob.Existing existing, boolean createsClaim) {
+            return new Options(existing, createsClaim, false, false, false);
+        }
+    }
 
     static RestoreRequest of(Source source, LocalVolume destination, String node, Options options) {
         return new RestoreRequest(
@@ -63,7 +79,8 @@ public record RestoreRequest(
                 options,
                 options.retried() ? Stage.PLANNED : Stage.DOWNLOAD,
                 "",
-                List.of());
+                List.of(),
+                "");
     }
 
     public String claim() {
@@ -75,15 +92,23 @@ public record RestoreRequest(
     }
 
     RestoreRequest at(Stage next, String reason) {
-        return new RestoreRequest(id, source, destination, node, options, next, reason, pods);
+        return new RestoreRequest(id, source, destination, node, options, next, reason, pods, action);
     }
 
     RestoreRequest on(String selected) {
-        return new RestoreRequest(id, source, destination, selected, options, stage, error, pods);
+        return new RestoreRequest(id, source, destination, selected, options, stage, error, pods, action);
     }
 
     RestoreRequest withPods(List<String> objects) {
-        return new RestoreRequest(id, source, destination, node, options, stage, error, objects);
+        return new RestoreRequest(id, source, destination, node, options, stage, error, objects, action);
+    }
+
+    RestoreRequest withAction(String done) {
+        return new RestoreRequest(id, source, destination, node, options, stage, error, pods, done);
+    }
+
+    boolean hasKept() {
+        return action.equals(VolumeResult.KEPT);
     }
 
     /** Returns the request as it continues after a snapshot restore. It may have finished since, so it must not replace data again. */
@@ -97,10 +122,11 @@ public record RestoreRequest(
                         source,
                         destination,
                         node,
-                        new Options(NodeJob.Existing.KEEP, false, true),
+                        new Options(NodeJob.Existing.KEEP, false, true, false, options.waitsForNode()),
                         stage,
                         error,
-                        pods)
+                        pods,
+                        action)
                 : cancelled();
     }
 
@@ -108,7 +134,46 @@ public record RestoreRequest(
         return stage == Stage.MOVE ? this : at(Stage.CLEAN_UP, "");
     }
 
-    /** Returns a line of the plan. */
+    /** A backup of release 1.0 has no position, so only the node that had the volume keeps its data. */
+    public NodeJob.Restore forNode(VolumeResult saved) {
+        boolean isForeign = options.checksLineage()
+                && saved.position() == null
+                && !node.equals(destination.node())
+                && !destination.volume().isShared()
+                && !destination.hasCopies();
+        return new NodeJob.Restore(
+                id,
+                saved.snapshot(),
+                source.bytes(),
+                isForeign ? NodeJob.Existing.REPLACE : options.existing(),
+                options.checksLineage() ? saved.position() : null,
+                options.retried());
+    }
+
+    public String planLine() {
+        return "plan: restore %s from %s on %s, and %s"
+                .formatted(
+                        claim(),
+                        source.consistency().isEmpty()
+                                ? "no backup (it has opted out)"
+                                : "%s (%s, %s, %d KiB)"
+                                        .formatted(
+                                                source.backup(),
+                                                source.time(),
+                                                source.consistency(),
+                                                source.bytes() >> 10),
+                        node.isEmpty() ? destination.node() + " or its replacement" : node,
+                        switch (options.existing()) {
+                            case REJECT -> "stop if it has data";
+                            case REPLACE -> "set its existing data aside";
+                            case KEEP ->
+                                options.checksLineage()
+                                        ? "keep its existing data if that continues the backup"
+                                        : "keep its existing data";
+                        });
+    }
+
+    /** Returns a row of the plan or the result. */
     public ObjectNode describe() {
         return JsonMapper.shared()
                 .createObjectNode()
@@ -120,6 +185,7 @@ public record RestoreRequest(
                 .put("bytes", source.bytes())
                 .put("previousNode", destination.node())
                 .put("node", node)
+                .put("action", action)
                 .put("existingData", options.existing().name().toLowerCase(Locale.ROOT));
     }
 }

@@ -4,7 +4,9 @@ import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.PerNode;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.backups.repository.BackupCatalogue;
+import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.SavedVolume;
+import io.kvorum.backups.repository.UploadLog;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.backups.storage.Location;
 import io.kvorum.model.ShutdownStack;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -35,6 +38,7 @@ final class RestoreRunner {
     private final VolumeObjects objects;
     private final Consumer<String> progress;
     private final List<String> problems = new CopyOnWriteArrayList<>();
+    private final Map<String, RestoreRequest> recorded = new ConcurrentHashMap<>();
 
     RestoreRunner(Restores.Parts parts, Consumer<String> progress) {
         this.parts = parts;
@@ -42,14 +46,17 @@ final class RestoreRunner {
         this.progress = progress;
     }
 
-    /** @return the problems */
-    List<String> run(List<RestoreRequest> requests) throws InterruptedException {
+    Restores.Outcome run(List<RestoreRequest> requests) throws InterruptedException {
         PerNode.run(requests, RestoreRequest::node, (node, own) -> {
             download(node, current(own, RestoreRequest.Stage.DOWNLOAD));
             move(node, current(own, RestoreRequest.Stage.MOVE));
             cleanUp(node, current(own, RestoreRequest.Stage.CLEAN_UP));
         });
-        return problems;
+        return new Restores.Outcome(
+                requests.stream()
+                        .map(each -> recorded.getOrDefault(each.id(), each))
+                        .toList(),
+                problems);
     }
 
     private List<RestoreRequest> current(List<RestoreRequest> requests, RestoreRequest.Stage stage) {
@@ -93,9 +100,10 @@ final class RestoreRunner {
             Iterator<VolumeResult> results = parts.jobs()
                     .run(node, NodeJob.Kind.RESTORE, List.copyOf(assignments.values()), progress)
                     .iterator();
-            assignments
-                    .keySet()
-                    .forEach(request -> downloaded(request, results.next().error()));
+            for (RestoreRequest request : assignments.keySet()) {
+                VolumeResult result = results.next();
+                downloaded(request.withAction(result.action()), result.error());
+            }
         }
     }
 
@@ -104,19 +112,22 @@ final class RestoreRunner {
         if (request.source().consistency().isEmpty()) {
             return withoutData(request);
         }
-        SavedVolume saved = catalogue
+        BackupManifest backup = catalogue
                 .named(request.source().backup())
-                .flatMap(backup -> backup.volume(request.source().volume()))
+                .filter(each -> each.volume(request.source().volume()).isPresent())
                 .orElseThrow(() -> new BackupFailed("the target does not have the backup "
                         + request.source().backup()));
+        SavedVolume saved = backup.volume(request.source().volume()).orElseThrow();
         Optional<Location> location = catalogue.locate(saved);
         if (location.isEmpty() && request.options().existing() != NodeJob.Existing.KEEP) {
             throw new BackupFailed("its data is not in the target, or the server that stores it is down");
         }
         // A node that still has the volume needs no data.
         return new NodeJobs.Assignment(
-                item(request, saved.password(), saved.result().snapshot()),
-                location.map(found -> found.repository(saved.repository())).orElse(null));
+                new NodeJob.Item(request.destination().volume(), saved.password(), request.forNode(saved.result())),
+                location.map(found -> new UploadLog(found.repository(saved.repository()))
+                                .asOf(backup.sequence(), saved.result().snapshot()))
+                        .orElse(null));
     }
 
     private void downloaded(RestoreRequest request, String error) {
@@ -134,6 +145,7 @@ final class RestoreRunner {
     private void move(String node, List<RestoreRequest> requests) {
         for (RestoreRequest request : requests) {
             try {
+                LeftDirectories.record(parts.queue().store(), request);
                 objects.place(
                         request.destination(),
                         parts.site().node(node).orElse(new SiteInventory.SiteNode(node, node, false, false, Map.of())));
@@ -146,6 +158,7 @@ final class RestoreRunner {
                         .addKeyValue("volume", request.claim())
                         .addKeyValue("node", node)
                         .addKeyValue("name", request.source().backup())
+                        .addKeyValue("action", request.hasKept() ? VolumeResult.KEPT : "restored")
                         .log("the restore of a volume is complete");
             } catch (IOException e) {
                 fail(
@@ -199,18 +212,10 @@ final class RestoreRunner {
     }
 
     private static NodeJobs.Assignment withoutData(RestoreRequest request) {
-        return new NodeJobs.Assignment(item(request, "", ""), null);
-    }
-
-    private static NodeJob.Item item(RestoreRequest request, String password, String snapshot) {
-        return new NodeJob.Item(
-                request.destination().volume(),
-                password,
-                new NodeJob.Restore(
-                        request.id(),
-                        snapshot,
-                        request.source().bytes(),
-                        request.options().existing()));
+        return new NodeJobs.Assignment(
+                new NodeJob.Item(
+                        request.destination().volume(), "", request.forNode(VolumeResult.of(request.volume(), ""))),
+                null);
     }
 
     private void fail(RestoreRequest request, RestoreRequest.Stage next, String error) {
@@ -226,5 +231,6 @@ final class RestoreRunner {
 
     private void record(RestoreRequest request) {
         parts.queue().update(queue -> queue.replacing(request));
+        recorded.put(request.id(), request);
     }
 }

@@ -1,6 +1,5 @@
 package io.kvorum.backups.restore;
 
-import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.backups.repository.CatalogueSource;
@@ -9,6 +8,8 @@ import io.kvorum.backups.state.SharedRecord;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.restic.BackupFailed;
+import io.kvorum.restic.job.NodeJob;
+import io.kvorum.restic.job.VolumeResult;
 import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.ClusterApi;
 import java.io.IOException;
@@ -24,7 +25,7 @@ import java.util.stream.Collectors;
 
 /** Runs new restores, and continues those in the {@link RestoreQueue}. Thread-safe. */
 public final class Restores implements AutoCloseable {
-    /** The time for which a restored site waits for a volume's node, before it moves the volume. */
+    /** The time for which a site that was restored on a new host waits for a volume's node, before it moves the volume. */
     public static final Duration NODE_WAIT = Duration.ofSeconds(30);
 
     /** The dependencies of restores. */
@@ -35,12 +36,20 @@ public final class Restores implements AutoCloseable {
             NodeJobs jobs,
             ClusterApi api) {}
 
+    /** The requests as a run has left them, and its problems. */
+    public record Outcome(List<RestoreRequest> requests, List<String> problems) {}
+
+    private static final Duration INSPECTION_INTERVAL = Duration.ofMinutes(10);
+
     private final Parts parts;
     private final List<String> targets;
     private final ClusterLock lock;
     private final BackgroundTask task;
     private volatile long startNanos;
     private volatile boolean isWaiting;
+
+    /** The times at which the task has last looked for the directories that a node has left, by node. */
+    private final Map<String, Long> inspectedNanos = new HashMap<>();
 
     public Restores(Parts parts, List<BackupTarget> targets, String server) {
         this.parts = parts;
@@ -59,8 +68,8 @@ public final class Restores implements AutoCloseable {
         task.start();
     }
 
-    /** Blocks until the volumes are restored, and returns the problems. */
-    public List<String> run(List<RestoreRequest> requests, Consumer<String> progress) throws InterruptedException {
+    /** Blocks until the volumes are restored. */
+    public Outcome run(List<RestoreRequest> requests, Consumer<String> progress) throws InterruptedException {
         return lock.call(progress, () -> {
             adoptSnapshot();
             parts.queue().update(queue -> queue.with(requests));
@@ -82,6 +91,9 @@ public final class Restores implements AutoCloseable {
     private void resume() throws IOException, InterruptedException {
         RestoreQueue seen = parts.queue().peek();
         isWaiting = !seen.waiting().isEmpty();
+        if (!isWaiting) {
+            inspectLeftDirectories();
+        }
         if (seen.requests().isEmpty() || !lock.isIdle()) {
             return;
         }
@@ -89,9 +101,30 @@ public final class Restores implements AutoCloseable {
         selectNodes();
         List<String> problems = runnable().isEmpty()
                 ? List.of()
-                : lock.call(_ -> {}, () -> new RestoreRunner(parts, _ -> {}).run(runnable()));
+                : lock.call(
+                        _ -> {},
+                        () -> new RestoreRunner(parts, _ -> {}).run(runnable()).problems());
         if (!problems.isEmpty()) {
             throw new BackupFailed(problems.getFirst());
+        }
+    }
+
+    private void inspectLeftDirectories() throws IOException, InterruptedException {
+        SharedRecord<LeftDirectories> record = LeftDirectories.in(parts.queue().store());
+        List<String> nodes = record.peek().nodes();
+        inspectedNanos.keySet().retainAll(nodes);
+        for (String node : nodes) {
+            Long last = inspectedNanos.get(node);
+            if ((last == null || System.nanoTime() - last > INSPECTION_INTERVAL.toNanos())
+                    && lock.isIdle()
+                    && parts.site().isReady(node)) {
+                inspectedNanos.put(node, System.nanoTime());
+                lock.call(_ -> {}, () -> {
+                    List<VolumeResult> results = parts.jobs()
+                            .run(node, NodeJob.Kind.INSPECT, record.read().assignments(node), _ -> {});
+                    return record.update(left -> left.inspected(node, results));
+                });
+            }
         }
     }
 
@@ -105,17 +138,20 @@ public final class Restores implements AutoCloseable {
     /** Volumes that were on one node stay together, because a pod may use several. */
     private void selectNodes() throws IOException {
         Map<String, String> selected = new HashMap<>();
-        Map<String, List<LocalVolume>> byNode = parts.queue().read().waiting().stream()
+        Map<String, List<RestoreRequest>> byNode = parts.queue().read().waiting().stream()
                 .filter(each -> each.node().isEmpty())
-                .map(RestoreRequest::destination)
-                .collect(Collectors.groupingBy(LocalVolume::node, TreeMap::new, Collectors.toList()));
-        for (Map.Entry<String, List<LocalVolume>> group : byNode.entrySet()) {
+                .collect(Collectors.groupingBy(each -> each.destination().node(), TreeMap::new, Collectors.toList()));
+        for (Map.Entry<String, List<RestoreRequest>> group : byNode.entrySet()) {
             String previous = group.getKey();
             if (parts.site().isReady(previous)) {
                 selected.put(previous, previous);
-            } else if (System.nanoTime() - startNanos > NODE_WAIT.toNanos()) {
+            } else if (System.nanoTime() - startNanos > NODE_WAIT.toNanos() && !awaitsNode(group.getValue())) {
                 parts.site()
-                        .nodeFor(group.getValue(), selected.values())
+                        .nodeFor(
+                                group.getValue().stream()
+                                        .map(RestoreRequest::destination)
+                                        .toList(),
+                                selected.values())
                         .ifPresent(node -> selected.put(previous, node));
             }
         }
@@ -123,6 +159,19 @@ public final class Restores implements AutoCloseable {
                 .update(queue -> queue.map(each -> each.node().isEmpty()
                         ? each.on(selected.getOrDefault(each.destination().node(), ""))
                         : each));
+    }
+
+    /** Returns true if a node that may still have the data is expected to return. */
+    private boolean awaitsNode(List<RestoreRequest> requests) throws IOException {
+        List<String> absent = parts.site().nodes().stream()
+                .filter(node -> !node.isReady())
+                .map(SiteInventory.SiteNode::name)
+                .toList();
+        return requests.stream()
+                .filter(each -> each.options().waitsForNode()
+                        && !each.destination().volume().isShared())
+                .flatMap(each -> SiteInventory.nodesOf(each.destination()).stream())
+                .anyMatch(absent::contains);
     }
 
     private List<RestoreRequest> runnable() throws IOException {

@@ -1,9 +1,12 @@
 package io.kvorum.backups.restore;
 
+import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.BackupRetention;
+import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.repository.SavedVolume;
 import io.kvorum.backups.state.SharedRecord;
+import io.kvorum.backups.state.WriterRecord;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
@@ -20,55 +23,91 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The backup that a site restore uses, and the requests for its volumes.
  *
  * @param missing the claims that have no data in this backup or an earlier one
+ * @param notes what the operator should know before the restore
  */
-public record SitePlan(BackupManifest backup, List<RestoreRequest> requests, List<String> missing) {
+public record SitePlan(BackupManifest backup, List<RestoreRequest> requests, List<String> missing, List<String> notes) {
     /**
-     * @param backups newest first
-     * @param name empty for the newest
+     * The arguments of the command.
+     *
+     * @param name empty for the newest backup
      * @param nodes the new node for the volumes of an old one
+     * @param allowsLive true to use each volume's newest copy, even if an earlier one is consistent
+     * @param waitsForNodes true if the site's other hosts may still exist
      */
-    public static SitePlan of(
-            BackupTarget target,
-            List<BackupManifest> backups,
+    public record Order(
             String name,
             Map<String, String> nodes,
-            boolean replaces) {
-        BackupManifest backup = select(target, backups, name);
-        for (String node : nodes.keySet()) {
+            boolean replaces,
+            boolean allowsLive,
+            boolean waitsForNodes,
+            boolean isDrill) {}
+
+    /** @param backups newest first */
+    public static SitePlan of(BackupTarget target, List<BackupManifest> backups, Order order) {
+        BackupManifest backup = select(target, backups, order.name());
+        for (String node : order.nodes().keySet()) {
             if (backup.volumes().stream()
                     .noneMatch(volume -> volume.source().node().equals(node))) {
                 throw new BackupFailed("--map: the backup has no volume on a node named " + node);
             }
         }
-        List<BackupManifest> usable = backups.stream()
-                .dropWhile(each -> !each.equals(backup))
-                .filter(each -> each.cluster().equals(backup.cluster()))
-                .toList();
-        var plan = new SitePlan(backup, new ArrayList<>(), new ArrayList<>());
+        BackupHistory history = BackupHistory.until(backups, backup);
+        List<BackupManifest> line = history.line();
+        var plan = new SitePlan(backup, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         for (SavedVolume volume : backup.volumes()) {
-            boolean isExcluded = volume.source().excluded();
-            Optional<BackupManifest> source = isExcluded
-                    ? Optional.of(backup)
-                    : BackupRetention.newestWith(usable, volume.name(), SavedVolume::hasGoodData)
-                            .or(() -> BackupRetention.newestWith(usable, volume.name(), SavedVolume::hasData));
-            var options = new RestoreRequest.Options(
-                    replaces && !isExcluded ? NodeJob.Existing.REPLACE : NodeJob.Existing.KEEP, false, true);
-            source.ifPresentOrElse(
-                    from -> plan.requests.add(RestoreRequest.of(
-                            RestoreRequest.Source.of(
-                                    target, from, from.volume(volume.name()).orElseThrow()),
-                            volume.source(),
-                            nodes.getOrDefault(volume.source().node(), ""),
-                            options)),
-                    () -> plan.missing.add(volume.claim()));
+            if (order.isDrill() && volume.source().volume().isShared()) {
+                plan.notes.add("note: the drill does not restore %s, because the site uses the same share"
+                        .formatted(volume.claim()));
+            } else {
+                plan.source(volume, line, order)
+                        .ifPresentOrElse(
+                                from -> plan.add(target, from, volume, order), () -> plan.missing.add(volume.claim()));
+            }
         }
+        history.losses().stream()
+                .filter(DataLoss::isOpen)
+                .forEach(loss -> plan.notes.add(
+                        "note: %s; to get that copy, restore it afterwards with --claim".formatted(loss.describe())));
+        backup.unsaved()
+                .forEach(claim ->
+                        plan.notes.add("note: no backup saves the kind of volume that %s has".formatted(claim)));
         return plan;
+    }
+
+    private Optional<BackupManifest> source(SavedVolume volume, List<BackupManifest> line, Order order) {
+        if (volume.source().excluded()) {
+            return Optional.of(backup);
+        }
+        Optional<BackupManifest> newest = BackupRetention.newestWith(line, volume.name(), SavedVolume::hasData);
+        Optional<BackupManifest> best = BackupRetention.bestWith(line, volume.name());
+        if (order.allowsLive() || best.equals(newest)) {
+            return newest;
+        }
+        notes.add("note: %s has a newer copy of %s that may be inconsistent; add --allow-live to use it"
+                .formatted(newest.orElseThrow().name(), volume.claim()));
+        return best;
+    }
+
+    private void add(BackupTarget target, BackupManifest from, SavedVolume volume, Order order) {
+        SavedVolume saved = from.volume(volume.name()).orElseThrow();
+        boolean hasData = !volume.source().excluded();
+        requests.add(RestoreRequest.of(
+                RestoreRequest.Source.of(target, from, saved),
+                volume.source().withOrigin(saved.source().origin()),
+                order.nodes().getOrDefault(volume.source().node(), ""),
+                new RestoreRequest.Options(
+                        order.replaces() && hasData ? NodeJob.Existing.REPLACE : NodeJob.Existing.KEEP,
+                        false,
+                        true,
+                        hasData,
+                        order.waitsForNodes())));
     }
 
     private static BackupManifest select(BackupTarget target, List<BackupManifest> backups, String name) {
@@ -77,6 +116,24 @@ public record SitePlan(BackupManifest backup, List<RestoreRequest> requests, Lis
                 && backups.stream().map(BackupManifest::cluster).distinct().count() > 1) {
             throw new BackupFailed(
                     "%s has backups of several clusters; name one from k3s backup list".formatted(target));
+        }
+        List<BackupManifest> heads = BackupHistory.heads(backups);
+        if (name.isEmpty() && heads.size() > 1) {
+            throw new BackupFailed(
+                    "several copies of the cluster have written to %s at the same time; name the backup to restore. Their newest are %s"
+                            .formatted(
+                                    target,
+                                    heads.stream()
+                                            .map(head -> "%s (%s, %s)"
+                                                    .formatted(
+                                                            head.name(),
+                                                            head.time(),
+                                                            head.writer().id().isEmpty()
+                                                                    ? "the original cluster"
+                                                                    : "restored "
+                                                                            + head.writer()
+                                                                                    .created()))
+                                            .collect(Collectors.joining(" and "))));
         }
         BackupManifest backup = backups.stream()
                 .filter(each -> name.isEmpty() || each.name().equals(name))
@@ -111,7 +168,7 @@ public record SitePlan(BackupManifest backup, List<RestoreRequest> requests, Lis
         if (item.value().length() == 0) {
             return record;
         }
-        if (key.startsWith(SharedRecord.PREFIX)) {
+        if (key.startsWith(SharedRecord.PREFIX) && !key.equals(SharedRecord.PREFIX + WriterRecord.NAME)) {
             return encode(
                     item,
                     key,

@@ -2,6 +2,7 @@ package io.kvorum.backups.restore;
 
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.SiteInventory;
+import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.replication.VolumePaths;
 import io.kvorum.supervisor.ClusterApi;
 import java.io.IOException;
@@ -71,11 +72,18 @@ record VolumeObjects(ClusterApi api) {
     /** Creates the PersistentVolume for this node. A volume's node affinity is immutable, so one for another node is deleted first. */
     void place(LocalVolume volume, SiteInventory.SiteNode node) throws IOException {
         String path = VOLUMES + "/" + volume.volume().name();
+        Optional<ObjectNode> live = api.find(path);
+        if (live.flatMap(LocalVolume::of)
+                .filter(each -> !each.origin().equals(volume.origin()))
+                .isPresent()) {
+            ObjectNode patch = JsonMapper.shared().createObjectNode();
+            patch.withObject("/metadata/annotations").put(VolumeAnnotations.DATA_ORIGIN, volume.origin());
+            api.patch(path, patch);
+        }
         if (volume.hasCopies()) {
             new ReplicatedDestination(api, volume).complete();
             return;
         }
-        Optional<ObjectNode> live = api.find(path);
         if (live.isPresent()) {
             if (volume.volume().isShared()
                     || live.flatMap(LocalVolume::of)

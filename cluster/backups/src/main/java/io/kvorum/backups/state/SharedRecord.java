@@ -1,5 +1,6 @@
 package io.kvorum.backups.state;
 
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
@@ -64,7 +65,7 @@ public record SharedRecord<T>(Store store, String name, Class<T> type, T initial
 
     private T value(Optional<KeyValue> item) {
         try {
-            return item.map(found -> JsonMapper.shared().readValue(found.value().toByteArray(), type))
+            return item.map(found -> ServerJson.read(found.value().toByteArray(), type))
                     .orElse(initial);
         } catch (JacksonException _) {
             return initial;

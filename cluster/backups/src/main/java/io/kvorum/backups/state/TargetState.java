@@ -1,5 +1,8 @@
 package io.kvorum.backups.state;
 
+import io.kvorum.backups.repository.BackupHistory;
+import io.kvorum.backups.repository.BackupManifest;
+import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.model.Sha256;
 import io.kvorum.restic.BackupFailed;
@@ -18,6 +21,9 @@ import java.util.stream.Stream;
  * @param mark identifies the token that opens the target
  * @param volumes the last good copy of each existing volume, by its name
  * @param damaged the repositories that get no further backups
+ * @param sequence the highest number that this cluster has given to a backup; 0 if it is unknown
+ * @param otherWriter the newest backup of a second writer; empty if there is none
+ * @param losses those that are open
  */
 public record TargetState(
         long slot,
@@ -26,11 +32,15 @@ public record TargetState(
         Attempt test,
         String mark,
         Map<String, Copy> volumes,
-        List<String> damaged) {
-    public static final TargetState INITIAL =
-            new TargetState(Long.MIN_VALUE, Instant.EPOCH, Attempt.NONE, Attempt.NONE, "", Map.of(), List.of());
+        List<String> damaged,
+        long sequence,
+        String otherWriter,
+        List<DataLoss> losses) {
+    public static final TargetState INITIAL = new TargetState(
+            Long.MIN_VALUE, Instant.EPOCH, Attempt.NONE, Attempt.NONE, "", Map.of(), List.of(), 0, "", List.of());
 
     private static final int MAX_DAMAGED = 1000;
+    private static final int MAX_LOSSES = 200;
 
     /** A volume's backup. */
     public record Copy(Instant time, String consistency) {}
@@ -58,33 +68,64 @@ public record TargetState(
     }
 
     public TargetState saved(Instant time, Map<String, Copy> copies) {
-        return new TargetState(slot, time, backup, test, mark, copies, damaged);
+        return new TargetState(slot, time, backup, test, mark, copies, damaged, sequence, otherWriter, losses);
     }
 
     public TargetState attempted(Instant now, List<String> problems) {
-        return new TargetState(slot, savedAt, backup.next(now, problems), test, mark, volumes, damaged);
+        return new TargetState(
+                slot, savedAt, backup.next(now, problems), test, mark, volumes, damaged, sequence, otherWriter, losses);
     }
 
     public TargetState withSlot(long done) {
-        return new TargetState(done, savedAt, backup, test, mark, volumes, damaged);
+        return new TargetState(done, savedAt, backup, test, mark, volumes, damaged, sequence, otherWriter, losses);
     }
 
     public TargetState withMark(String current) {
-        return new TargetState(slot, savedAt, backup, test, current, volumes, damaged);
+        return new TargetState(slot, savedAt, backup, test, current, volumes, damaged, sequence, otherWriter, losses);
+    }
+
+    public TargetState withSequence(long used) {
+        return new TargetState(
+                slot, savedAt, backup, test, mark, volumes, damaged, Math.max(sequence, used), otherWriter, losses);
+    }
+
+    public TargetState with(BackupHistory history) {
+        return new TargetState(
+                slot,
+                savedAt,
+                backup,
+                test,
+                mark,
+                volumes,
+                damaged,
+                sequence,
+                history.rivals().stream().findFirst().map(BackupManifest::name).orElse(""),
+                history.losses().stream()
+                        .filter(DataLoss::isOpen)
+                        .limit(MAX_LOSSES)
+                        .toList());
+    }
+
+    public TargetState tested(Instant now, List<String> problems) {
+        return new TargetState(
+                slot, savedAt, backup, test.next(now, problems), mark, volumes, damaged, sequence, otherWriter, losses);
     }
 
     /** New damage makes a backup due at once. */
-    public TargetState tested(Instant now, List<String> problems, List<String> found) {
+    public TargetState withDamage(List<String> found) {
         return new TargetState(
                 damaged.containsAll(found) ? slot : INITIAL.slot,
                 savedAt,
                 backup,
-                test.next(now, problems),
+                test,
                 mark,
                 volumes,
                 Stream.concat(found.stream(), damaged.stream())
                         .distinct()
                         .limit(MAX_DAMAGED)
-                        .toList());
+                        .toList(),
+                sequence,
+                otherWriter,
+                losses);
     }
 }

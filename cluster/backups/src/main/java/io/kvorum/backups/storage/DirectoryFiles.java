@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -42,16 +43,24 @@ public final class DirectoryFiles implements RepositoryFiles {
         this.bandwidth = bandwidth;
     }
 
-    /** Returns the reason why nothing can be written; empty if there is none. Also deletes the files of interrupted writes. */
-    String check() throws IOException {
+    /**
+     * Returns the reason why nothing can be written; empty if there is none.
+     *
+     * @param cleansUp true to also delete the files of interrupted writes
+     */
+    String check(boolean cleansUp) throws IOException {
         return disk.call(LIMIT, () -> {
             File[] partial = root.resolve(PARTIAL).toFile().listFiles((_, name) -> name.endsWith(".kvorum-part"));
-            for (File file : partial == null ? new File[0] : partial) {
+            for (File file : partial == null || !cleansUp ? new File[0] : partial) {
                 var _ = Math.abs(System.currentTimeMillis() - file.lastModified()) > TRANSFER_LIMIT.toMillis()
                         && file.delete();
             }
             return mountProblem();
         });
+    }
+
+    long freeBytes() throws IOException {
+        return disk.call(LIMIT, () -> DiskReserve.STANDARD.availableBytes(root));
     }
 
     @Override
@@ -152,12 +161,24 @@ public final class DirectoryFiles implements RepositoryFiles {
         for (Path other : otherFileSystems) {
             // The dot makes an automounter mount the directory.
             if (!Files.isDirectory(root)
-                    || Files.getAttribute(root.resolve("."), "unix:dev")
-                            .equals(Files.getAttribute(other, "unix:dev"))) {
+                    || Files.getAttribute(root.resolve("."), "unix:dev").equals(Files.getAttribute(other, "unix:dev"))
+                    || isOnHostStorage(other)) {
                 return "%s is not mounted; it must be an existing directory on a separate disk or share"
                         .formatted(root);
             }
         }
         return "";
+    }
+
+    /** A missing mount can also leave the directory in a tmpfs such as /run, or in another subvolume of the host's btrfs. */
+    private boolean isOnHostStorage(Path other) throws IOException {
+        FileStore store = Files.getFileStore(root);
+        return switch (store.type()) {
+            case "tmpfs", "ramfs" ->
+                Files.getAttribute(root.resolve("."), "unix:dev")
+                        .equals(Files.getAttribute(root.resolve(".."), "unix:dev"));
+            case "btrfs" -> store.name().equals(Files.getFileStore(other).name());
+            default -> false;
+        };
     }
 }

@@ -9,8 +9,9 @@ import java.io.IOException;
  *
  * @param server the server that stores it; empty for a bucket
  * @param problem the reason why it is not writable; empty if it is
+ * @param freeBytes the space for volume data; 0 if it is unknown
  */
-public record Location(String server, RepositoryFiles files, String problem) {
+public record Location(String server, RepositoryFiles files, String problem, long freeBytes) {
     public RepositoryFiles repository(String name) {
         return new Subtree(files, name);
     }

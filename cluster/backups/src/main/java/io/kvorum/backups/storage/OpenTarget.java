@@ -12,8 +12,9 @@ import java.util.List;
  * The reachable locations of a target, sorted by server, for one operation. Reads use all of them. Thread-safe.
  *
  * @param scratch a private directory that is deleted at the end
+ * @param release closes the connections to the target
  */
-public record OpenTarget(BackupTarget target, List<Location> locations, Path programs, Path scratch)
+public record OpenTarget(BackupTarget target, List<Location> locations, Path programs, Path scratch, Runnable release)
         implements AutoCloseable {
     public Restic restic(Location location, String repository, String password) {
         return new Restic(programs, scratch, location.repository(repository), password);
@@ -29,12 +30,21 @@ public record OpenTarget(BackupTarget target, List<Location> locations, Path pro
         return target.isPeers() ? writable : writable.subList(0, 1);
     }
 
-    /** Selects the location for a node's volume. Of the other peers, it prefers one that has the repository, and then the next by name. */
-    public Location locationFor(String node, String repository, List<Location> usable) throws IOException {
-        List<Location> candidates = usable.stream()
+    /**
+     * Selects the location for a volume. Of the other peers, it prefers one without a copy of the volume, then one that has the repository,
+     * and then the next by name.
+     *
+     * @param nodes the node that saves the volume, followed by any other that has a copy
+     */
+    public Location locationFor(List<String> nodes, String repository, List<Location> usable) throws IOException {
+        String node = nodes.getFirst();
+        List<Location> others = usable.stream()
                 .filter(each -> !target.isPeers() || !each.server().equals(node))
                 .sorted(Comparator.comparing(each -> each.server().compareTo(node) < 0))
                 .toList();
+        List<Location> withoutCopy =
+                others.stream().filter(each -> !nodes.contains(each.server())).toList();
+        List<Location> candidates = withoutCopy.isEmpty() ? others : withoutCopy;
         for (Location each : candidates) {
             if (each.has(repository + "/config")) {
                 return each;
@@ -48,9 +58,7 @@ public record OpenTarget(BackupTarget target, List<Location> locations, Path pro
 
     @Override
     public void close() throws IOException {
-        if (locations.getFirst().files() instanceof BucketFiles bucket) {
-            bucket.close();
-        }
+        release.run();
         Directories.delete(scratch);
     }
 }

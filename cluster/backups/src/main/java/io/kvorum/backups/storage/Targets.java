@@ -6,11 +6,14 @@ import io.kvorum.http.client.ServerJson;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.FileEndpoint;
 import io.kvorum.restic.RemoteFiles;
+import io.kvorum.restic.RepositoryFiles;
 import io.kvorum.restic.ServerCall;
+import io.kvorum.restic.Subtree;
 import io.kvorum.snapshots.S3Options;
 import io.kvorum.supervisor.RequestRejected;
 import io.kvorum.supervisor.Route;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,11 +36,11 @@ public final class Targets {
     private static final Logger LOG = LoggerFactory.getLogger(Targets.class);
     private static final String PATH = "/v1-k3s/backup-files";
 
-    /** This server. {@code scratch} is the parent of temporary directories. */
-    public record Host(String name, Path serverDirectory, Path programs, Path scratch) {}
+    /** This server. {@code scratch} is the parent of temporary directories. A drill and a command only read. */
+    public record Host(String name, Path serverDirectory, Path programs, Path scratch, boolean isReadOnly) {}
 
     /** A server's response about its directory; see {@link Location}. */
-    record Offer(String server, String problem) {}
+    record Offer(String server, String problem, long freeBytes) {}
 
     private final Host host;
     private final BandwidthLimit bandwidth;
@@ -74,21 +77,44 @@ public final class Targets {
 
     public OpenTarget open(BackupTarget target) throws IOException {
         Path scratch = host.scratch().resolve(UUID.randomUUID().toString());
-        List<Location> locations = target.isS3()
-                ? List.of(new Location("", new BucketFiles(target.s3Settings(s3.get()), bandwidth, scratch), ""))
-                : onServers(target);
+        BucketFiles bucket = target.isS3() ? new BucketFiles(target.s3Settings(s3.get()), bandwidth, scratch) : null;
+        List<Location> locations =
+                bucket == null ? onServers(target) : List.of(new Location("", guarded(bucket), "", 0));
         Directories.createPrivate(scratch);
-        return new OpenTarget(target, locations, host.programs(), scratch);
+        return new OpenTarget(target, locations, host.programs(), scratch, bucket == null ? () -> {} : bucket::close);
+    }
+
+    private RepositoryFiles guarded(RepositoryFiles files) {
+        return !host.isReadOnly()
+                ? files
+                : new Subtree(files, "") {
+                    @Override
+                    public void write(String name, long length, InputStream content) {
+                        delete(name);
+                    }
+
+                    @Override
+                    public void delete(String name) {
+                        throw new BackupFailed("the target is open only for reading");
+                    }
+                };
+    }
+
+    private Offer offer(DirectoryFiles files) throws IOException {
+        return new Offer(host.name(), files.check(!host.isReadOnly()), files.freeBytes());
     }
 
     private List<Location> onServers(BackupTarget target) throws IOException {
         DirectoryFiles own = directory(target.text());
-        List<Location> locations = new ArrayList<>(List.of(new Location(host.name(), own, own.check())));
+        Offer local = offer(own);
+        List<Location> locations =
+                new ArrayList<>(List.of(new Location(host.name(), guarded(own), local.problem(), local.freeBytes())));
         for (ServerCall server :
                 otherServers.apply(PATH + "?target=" + URLEncoder.encode(target.text(), StandardCharsets.UTF_8))) {
             try {
                 Offer offer = server.get(Offer.class);
-                locations.add(new Location(offer.server(), new RemoteFiles(server), offer.problem()));
+                locations.add(new Location(
+                        offer.server(), guarded(new RemoteFiles(server)), offer.problem(), offer.freeBytes()));
             } catch (IOException | BackupFailed e) {
                 LOG.atDebug().setCause(e).log("a server does not offer the backup target");
             }
@@ -100,9 +126,9 @@ public final class Targets {
     private void serve(Exchange exchange) throws IOException {
         DirectoryFiles files = directory(exchange.query().first("target").orElse(""));
         if (exchange.query().first("operation").isPresent()) {
-            new FileEndpoint(files).handle(exchange);
+            new FileEndpoint(guarded(files)).handle(exchange);
         } else {
-            ServerJson.respond(exchange, 200, new Offer(host.name(), files.check()));
+            ServerJson.respond(exchange, 200, offer(files));
         }
     }
 

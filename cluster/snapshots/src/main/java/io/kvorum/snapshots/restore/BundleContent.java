@@ -110,18 +110,25 @@ public record BundleContent(String token, SortedMap<String, String> files) {
      * it. Host-specific settings are commented out.
      */
     void put(Directories directories, Consumer<String> notes) throws IOException {
-        put(directories, Set.of(), notes);
+        put(directories, Set.of(), false, notes);
     }
 
-    /** Also comments out these settings. */
-    public void put(Directories directories, Set<String> omitted, Consumer<String> notes) throws IOException {
+    /**
+     * Also comments out these settings.
+     *
+     * @param overwrites true to replace existing files
+     */
+    public void put(Directories directories, Set<String> omitted, boolean overwrites, Consumer<String> notes)
+            throws IOException {
         for (var entry : files.entrySet()) {
             Path target = directories.place(entry.getKey());
             String text = isConfiguration(entry.getKey()) ? forAnyMachine(entry.getValue(), omitted) : entry.getValue();
             if (Files.exists(target) && Files.readString(target).equals(text)) {
                 continue;
             }
-            Path free = Files.exists(target) ? target.resolveSibling(target.getFileName() + ".from-bundle") : target;
+            Path free = Files.exists(target) && !overwrites
+                    ? target.resolveSibling(target.getFileName() + ".from-bundle")
+                    : target;
             AtomicFile.write(free, text, "rw-------");
             notes.accept(
                     free.equals(target)

@@ -273,20 +273,29 @@ class BackupFaultsTest {
 
     @Test
     @Order(11)
+    void theDirectoryOnAReturnedNodeIsReported() {
+        site.cluster.powerOn("h3");
+        site.awaitOutput("k3s status", "_default_stock-data on h3");
+    }
+
+    @Test
+    @Order(12)
     void theLastServerRestoresTheSiteFromPeers() {
-        List.of("h1", "h2", "h4").forEach(lab::powerOff);
+        List.of("h1", "h2", "h3", "h4").forEach(lab::powerOff);
         lab.powerOn("h1");
         assertThat(site.failure("k3s backup restore --backup-target peers")).contains("--cluster-reset");
 
         site.run("k3s backup restore --backup-target peers --cluster-reset");
         site.run("echo etcd-snapshot-restore-test-interval: 30s >>/etc/rancher/k3s/config.yaml");
         site.cluster.startAgain("h1");
-
-        site.awaitOutput("kubectl exec till -- cat /data/sale", "first");
+        site.awaitOutput("k3s status", "h4; if that node will not return, delete it");
+        site.await("h1", "kubectl delete node h4");
+        site.awaitOutput("kubectl get pv -o jsonpath={..nodeAffinity} | grep h4 || echo moved", "moved");
+        assertThat(site.run("cat " + site.directory("till-data") + "/sale")).isEqualTo("first");
     }
 
     @Test
-    @Order(12)
+    @Order(13)
     void theRestoreTestCoversVolumes() {
         site.run("k3s backup restore --cancel; rm -r " + BackupSite.DATA + "/server/backup/peers/volumes/*/data");
         site.attempt("h1", TO_PEERS);

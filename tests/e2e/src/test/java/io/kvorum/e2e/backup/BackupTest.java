@@ -105,9 +105,11 @@ class BackupTest {
         assertThat(site.run(restore + " --replace --dry-run")).contains("default/till-data", "Nothing was changed");
         assertThat(site.run("kubectl exec till -- ls /data")).contains("later");
 
-        site.run(restore + " --replace");
-
+        assertThat(site.run(restore + " --replace 2>&1"))
+                .containsSubsequence("plan: restore default/till-data", "replaced");
         assertRestored();
+        assertThat(site.run("ls " + BackupSite.DATA + "/storage/.replaced/default_till-data_*"))
+                .contains("later");
     }
 
     @Test
@@ -128,6 +130,9 @@ class BackupTest {
                 BackupSite.LIMIT,
                 () -> lab.log("h1", "kvorum").contains("the new token opens the backups"),
                 () -> site.cluster.log("h1"));
+        assertThat(site.attempt("h1", "k3s status").out()).contains("The token was rotated");
+        assertThat(site.failure("k3s backup confirm-token --token first")).contains("not the token");
+        site.run("k3s backup confirm-token --token second");
         site.on("h2", MOUNT);
         new Shell()
                 .run(
@@ -138,11 +143,11 @@ class BackupTest {
                                 lab.path("h1", USB).toString(),
                                 lab.path("h2", USB).toString()))
                 .expectSuccess();
-        lab.powerOff("h1");
         site.server = "h2";
-
         String restore = "k3s backup restore --backup-target " + USB + " --map h1=h2 --token ";
         assertThat(site.failure(restore + "first")).contains("the token does not open");
+        assertThat(site.failure(restore + "second")).contains("the site is still running", "--drill");
+        lab.powerOff("h1");
         site.run(restore + "second");
         site.cluster.start("h2", List.of());
         site.cluster.awaitReady("h2");
