@@ -62,12 +62,10 @@ import io.kvorum.server.store.ServerStore;
 import io.kvorum.server.store.StartAttempt;
 import io.kvorum.snapshots.UpgradeSnapshot;
 import io.kvorum.store.LeaderRole;
-import io.kvorum.store.Store;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.NodeTunnels;
 import io.kvorum.supervisor.ServerComponent;
 import io.kvorum.supervisor.Supervisor;
-import io.kvorum.volumes.History;
 import io.kvorum.volumes.VolumeService;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -79,7 +77,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -302,7 +299,8 @@ final class Server implements AutoCloseable {
                         .certificateListener(() -> writeKubeconfig(certificates), clock)));
         BackupStartup.Components backups = new BackupStartup(config, certificates, store, clock)
                 .create(api, membership, snapshots, token::password, plane.metrics());
-        var volumes = new VolumeService(cluster, api::summaries, history(files), plane.metrics(), clock);
+        var volumes = new VolumeService(
+                cluster, api::summaries, VolumeStartup.history(store.store(), files), plane.metrics(), clock);
         List<ServerComponent> health = HealthComponents.create(
                 new ServerContext(
                         config,
@@ -322,7 +320,6 @@ final class Server implements AutoCloseable {
                         clock),
                 datastore,
                 volumes::use);
-
         health.forEach(this::started);
         ReloadableKeyManager identity = certificates.live(certificates.supervisor());
         NodeRevocations revocations = started(new NodeRevocations(
@@ -382,12 +379,6 @@ final class Server implements AutoCloseable {
                 () -> membership.servers().stream()
                         .map(server -> server.id().toString())
                         .toList());
-    }
-
-    private Supplier<History> history(ServerFiles files) {
-        Store opened = store.store();
-        long clusterId = opened instanceof EmbeddedStore ? files.member().clusterId() : 0;
-        return () -> new History(clusterId, opened.status().revision().value());
     }
 
     private HttpsServer listen(ServerCertificates certificates, ReloadableKeyManager keys, Endpoint endpoint) {

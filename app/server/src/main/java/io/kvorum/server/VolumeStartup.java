@@ -4,11 +4,16 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.drbd.DrbdHost;
 import io.kvorum.drbd.NodeVolumes;
+import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.kubelet.Kubelet;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.network.overlay.OverlayConfig;
 import io.kvorum.replication.Arbiter;
 import io.kvorum.server.node.KubeletStartup;
+import io.kvorum.server.store.ServerFiles;
+import io.kvorum.store.Store;
+import io.kvorum.volumes.History;
+import java.util.function.Supplier;
 
 /** Starts a node's replicated volumes. */
 final class VolumeStartup {
@@ -32,5 +37,10 @@ final class VolumeStartup {
         kubelet.onOwnNode(volumes::nodeChanged);
         volumes.startIfUsed();
         return volumes;
+    }
+
+    static Supplier<History> history(Store store, ServerFiles files) {
+        long clusterId = store instanceof EmbeddedStore ? files.member().clusterId() : 0;
+        return () -> new History(clusterId, store.status().revision().value());
     }
 }

@@ -13,9 +13,6 @@ public enum DiskReserve {
     /** Stays above the 5 % at which the kubelet evicts pods. */
     STANDARD(7);
 
-    /** Part of the error message, which reaches a server as the text of a node. */
-    public static final String TOO_FULL = "is too full";
-
     private static final long SPARE_BYTES = 64L << 20;
 
     private final int percent;
@@ -24,7 +21,6 @@ public enum DiskReserve {
         this.percent = percent;
     }
 
-    /** Returns the space that may still be written. */
     public long availableBytes(Path directory) {
         return Math.max(0, directory.toFile().getUsableSpace() - reservedBytes(directory));
     }
@@ -36,13 +32,13 @@ public enum DiskReserve {
     /** @throws BackupFailed if these bytes would not leave the reserve free */
     public void require(Path directory, long bytes) {
         if (!allows(directory, bytes)) {
-            throw new BackupFailed("the disk of %s %s: it has %d MiB free, but needs %d MiB and a reserve of %d MiB"
-                    .formatted(
-                            directory,
-                            TOO_FULL,
-                            directory.toFile().getUsableSpace() >> 20,
-                            Math.ceilDiv(bytes, 1 << 20),
-                            reservedBytes(directory) >> 20));
+            throw new BackupFailed(
+                    "the disk of %s is too full: it has %d MiB free, but needs %d MiB and a reserve of %d MiB"
+                            .formatted(
+                                    directory,
+                                    directory.toFile().getUsableSpace() >> 20,
+                                    Math.ceilDiv(bytes, 1 << 20),
+                                    reservedBytes(directory) >> 20));
         }
     }
 

@@ -6,6 +6,7 @@ import io.kvorum.backups.restore.LeftDirectories;
 import io.kvorum.backups.state.TargetState;
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
+import io.kvorum.snapshot.schedule.SaveRules;
 import io.kvorum.store.StoreException;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -31,8 +32,7 @@ import org.slf4j.LoggerFactory;
 final class BackupHealth {
     private static final Logger LOG = LoggerFactory.getLogger(BackupHealth.class);
     private static final int MAX_NAMES = 5;
-    /** A site that was switched off first gets the time to catch up. */
-    private static final Duration START_GRACE = Duration.ofHours(1);
+    private static final Duration SAVE_TIME = Duration.ofHours(1);
 
     private final BackupContext context;
     private final Optional<Duration> interval;
@@ -58,8 +58,8 @@ final class BackupHealth {
                 .filter(volume -> !volume.excluded())
                 .toList();
         List<HealthProblem> problems = new ArrayList<>();
-        Optional<Duration> maxAge = interval.filter(_ -> System.nanoTime() - startNanos > START_GRACE.toNanos())
-                .map(time -> time.multipliedBy(2).plus(START_GRACE));
+        Optional<Duration> maxAge =
+                SaveRules.maxAge(interval, SAVE_TIME, Duration.ofNanos(System.nanoTime() - startNanos));
         states.forEach((target, state) -> problems.addAll(
                 problems(target, state, volumes, maxAge, context.server().now())));
         if (!volumes.isEmpty()) {

@@ -11,6 +11,7 @@ import io.kvorum.backups.state.TargetState;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.backups.storage.Location;
 import io.kvorum.restic.BackupFailed;
+import io.kvorum.snapshot.schedule.SaveSchedule;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,7 +59,7 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
             // An on-demand backup satisfies the schedule too.
             Optional<Long> done = context.settings()
                     .schedule()
-                    .map(times -> BackupSchedule.slot(times, saved.time()))
+                    .map(times -> SaveSchedule.slot(times, saved.time()))
                     .filter(_ -> run.problems().isEmpty());
             context.state(target)
                     .update(state -> withCopies(state, history)

@@ -7,7 +7,8 @@ import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.model.task.Backoff;
 import io.kvorum.restic.BackupFailed;
-import io.kvorum.snapshot.schedule.CronTimes;
+import io.kvorum.snapshot.schedule.SaveRules;
+import io.kvorum.snapshot.schedule.SaveSchedule;
 import io.kvorum.store.StoreException;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 
@@ -25,7 +27,7 @@ import java.util.function.Predicate;
  * get the lock does the work. So it needs no leader, and catches up after an outage.
  */
 final class BackupSchedule implements AutoCloseable {
-    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(20);
+
     /** Applications and the other nodes start first. */
     private static final Duration START_DELAY = Duration.ofMinutes(2);
 
@@ -33,8 +35,7 @@ final class BackupSchedule implements AutoCloseable {
 
     private final BackupContext context;
     private final ClusterLock lock;
-    private final Optional<CronTimes> times;
-    private final BackgroundTask task;
+    private final SaveSchedule task;
     /** The remaining fields belong to the task, and to the operation for which it waits. */
     private final Map<BackupTarget, Long> savedNanos = new HashMap<>();
 
@@ -44,22 +45,19 @@ final class BackupSchedule implements AutoCloseable {
     BackupSchedule(BackupContext context, ClusterLock lock) {
         this.context = context;
         this.lock = lock;
-        this.times = context.settings().schedule();
-        this.task = BackgroundTask.named("backup-schedule")
-                .every(CHECK_INTERVAL)
-                .deadline(Duration.ofDays(7))
-                .expecting(BackupFailed.class, IOException.class, StoreException.class)
-                .backoff(CHECK_INTERVAL, Duration.ofMinutes(2))
-                .build(this::runDue);
+        this.task = new SaveSchedule(
+                BackgroundTask.named("backup-schedule")
+                        .deadline(Duration.ofDays(7))
+                        .expecting(BackupFailed.class, IOException.class, StoreException.class)
+                        .backoff(Duration.ofSeconds(20), Duration.ofMinutes(2)),
+                context.settings().schedule(),
+                context.server().clock(),
+                this::runDue);
     }
 
     void start() {
         startNanos = System.nanoTime();
         task.start();
-    }
-
-    static long slot(CronTimes times, Instant now) {
-        return Math.max(0, times.last(now).orElse(Instant.EPOCH).getEpochSecond());
     }
 
     /** A failed backup is repeated at growing intervals, and at each scheduled time. */
@@ -77,12 +75,11 @@ final class BackupSchedule implements AutoCloseable {
                 && state.backup().failures() == 0
                 && state.savedAt().isAfter(last.time())
                 && last.isOlderThan(Duration.ofDays(last.failures() - 1L), now);
-        return !interval.isZero()
-                && !state.savedAt().equals(Instant.EPOCH)
-                && (mayPassNow || last.isOlderThan(interval, now));
+        return !state.savedAt().equals(Instant.EPOCH)
+                && SaveRules.isTestDue(interval, Optional.of(last.time()), mayPassNow, now);
     }
 
-    private void runDue() throws IOException, InterruptedException {
+    private void runDue(OptionalLong slot) throws IOException, InterruptedException {
         if (!keys.token().equals(context.server().password().get())) {
             keys = context.keys();
         }
@@ -94,18 +91,18 @@ final class BackupSchedule implements AutoCloseable {
                     target,
                     state -> !state.mark().isEmpty() && !state.mark().equals(keys.mark()),
                     () -> problems.addAll(operations.replaceToken().problems()));
-            if (times.isPresent()
+            if (slot.isPresent()
                     && hasRunFor(context.restores().peek().waiting().isEmpty() ? START_DELAY : Duration.ofHours(1))) {
                 runIf(
                         target,
-                        state -> isBackupDue(state, slot(times.get(), now()), now()) || isFromTheFuture(target, state),
+                        state -> isBackupDue(state, slot.getAsLong(), now()) || isFromTheFuture(target, state),
                         () -> {
                             savedNanos.put(target, System.nanoTime());
-                            return operations.save("scheduled-" + now().getEpochSecond(), slot(times.get(), now()));
+                            return operations.save("scheduled-" + now().getEpochSecond(), slot.getAsLong());
                         });
             }
             Duration interval = context.server().snapshots().restoreTestInterval();
-            if (hasRunFor(Duration.ofMinutes(10)) || hasRunFor(interval)) {
+            if (hasRunFor(SaveRules.FIRST_TEST_DELAY) || hasRunFor(interval)) {
                 runIf(target, state -> isTestDue(state, interval, now()), () -> operations.verify(""));
             }
         }

@@ -5,7 +5,7 @@ import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import io.kvorum.snapshot.catalogue.SaveInProgress;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.schedule.CronTimes;
-import io.kvorum.snapshot.schedule.SnapshotSchedule;
+import io.kvorum.snapshot.schedule.SaveSchedule;
 import io.kvorum.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +15,10 @@ import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -27,6 +30,8 @@ final class AutomaticSnapshots implements AutoCloseable {
     static final String FIRST_PREFIX = "initial";
 
     static final int FIRST_KEPT = 2;
+
+    private static final Logger LOG = LoggerFactory.getLogger(AutomaticSnapshots.class);
 
     /** Lets the node register and the packaged components deploy first. */
     private static final Duration FIRST_DELAY = Duration.ofMinutes(2);
@@ -42,7 +47,11 @@ final class AutomaticSnapshots implements AutoCloseable {
     private final SnapshotHistory history;
     private final BackgroundTask first;
     private final BackgroundTask retries;
-    private @Nullable SnapshotSchedule schedule;
+    private @Nullable SaveSchedule schedule;
+
+    /** Scheduled times up to this one, in epoch seconds, need no snapshot. Used only by the schedule. */
+    private OptionalLong satisfied = OptionalLong.empty();
+
     private volatile boolean wasAttempted;
 
     /** The service's count before the last scheduled attempt. A failure after the file was saved, as in pruning, needs no retry. */
@@ -76,11 +85,33 @@ final class AutomaticSnapshots implements AutoCloseable {
         if (settings.isScheduled()) {
             first.start();
             retries.start();
-            schedule = new SnapshotSchedule(
-                    CronTimes.parse(settings.cron(), ZoneId.systemDefault()),
+            // An upload over a slow link can take hours.
+            schedule = new SaveSchedule(
+                    BackgroundTask.named("snapshot-schedule")
+                            .deadline(Duration.ofHours(12))
+                            .uninterruptible(),
+                    Optional.of(CronTimes.parse(settings.cron(), ZoneId.systemDefault())),
                     clock,
-                    this::latestScheduled,
-                    this::saveScheduled);
+                    slot -> saveIfDue(slot.orElseThrow()));
+            schedule.start();
+        }
+    }
+
+    /** A server without snapshots waits for its first scheduled time. After the clock was set back, the next one counts again. */
+    void saveIfDue(long slot) {
+        OptionalLong before = satisfied;
+        satisfied = OptionalLong.of(slot);
+        try {
+            if (slot
+                    > before.orElseGet(
+                            () -> latestScheduled().map(Instant::getEpochSecond).orElse(slot))) {
+                if (before.isEmpty()) {
+                    LOG.atInfo().log("a scheduled snapshot was missed while this server was down; taking it now");
+                }
+                saveScheduled();
+            }
+        } catch (RuntimeException e) { // The task snapshot-retry repeats it.
+            LOG.atError().setCause(e).log("a scheduled snapshot failed");
         }
     }
 

@@ -3,6 +3,7 @@ package io.kvorum.snapshots;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
+import io.kvorum.snapshot.schedule.SaveRules;
 import io.kvorum.snapshots.RestoreTestResult.Outcome;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,11 +22,6 @@ import org.slf4j.event.Level;
 final class RestoreTestSchedule implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreTestSchedule.class);
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
-    /**
-     * The delay of the first test after startup, so that the test does not compete for the disk with the workloads that start with the
-     * server.
-     */
-    private static final Duration STARTUP_DELAY = Duration.ofMinutes(10);
     /**
      * The delay of the next test if the previous process was killed during a test. The test may have been the cause, and must not lead
      * to a crash loop.
@@ -66,7 +62,7 @@ final class RestoreTestSchedule implements AutoCloseable {
 
     private void check() {
         if (!isScratchDeleted) {
-            checkAfter(parts.tester().deleteScratch() ? DELAY_AFTER_KILL : STARTUP_DELAY);
+            checkAfter(parts.tester().deleteScratch() ? DELAY_AFTER_KILL : SaveRules.FIRST_TEST_DELAY);
             isScratchDeleted = true;
         }
         if (!interval.isPositive()) {
@@ -85,26 +81,22 @@ final class RestoreTestSchedule implements AutoCloseable {
     void testIfDue() {
         Instant now = clock.instant();
         Optional<RestoreTestResult> last = parts.history().restoreTest();
-        if (last.isEmpty() || hasPassed(interval, last.get().time(), now)) {
-            parts.newest().find().ifPresent(this::test);
-        } else if (last.get().outcome() != Outcome.PASSED && hasPassed(RETRY_PAUSE, lastRetry, now)) {
-            parts.newest()
-                    .find()
-                    .filter(snapshot ->
-                            !snapshot.name().text().equals(last.get().snapshot()))
-                    .ifPresent(snapshot -> {
-                        lastRetry = now;
-                        test(snapshot);
-                    });
+        Optional<Instant> time = last.map(RestoreTestResult::time);
+        boolean mayRetry =
+                last.filter(result -> result.outcome() != Outcome.PASSED).isPresent()
+                        && SaveRules.hasPassed(RETRY_PAUSE, lastRetry, now);
+        if (!SaveRules.isTestDue(interval, time, mayRetry, now)) {
+            return;
         }
-    }
-
-    /**
-     * Returns true if the duration has passed since the given time, or if that time is far in the future because a wrong clock recorded
-     * it.
-     */
-    private static boolean hasPassed(Duration duration, Instant since, Instant now) {
-        return Duration.between(since, now).abs().compareTo(duration) >= 0;
+        boolean isEarly = !SaveRules.isTestDue(interval, time, false, now);
+        parts.newest()
+                .find()
+                .filter(snapshot -> !isEarly
+                        || !snapshot.name().text().equals(last.orElseThrow().snapshot()))
+                .ifPresent(snapshot -> {
+                    lastRetry = isEarly ? now : lastRetry;
+                    test(snapshot);
+                });
     }
 
     private void test(SavedSnapshot snapshot) {

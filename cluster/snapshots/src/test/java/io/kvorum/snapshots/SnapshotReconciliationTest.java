@@ -177,6 +177,23 @@ class SnapshotReconciliationTest implements SnapshotObserver {
     }
 
     @Test
+    void missedScheduledTimesCauseOneSnapshot() {
+        service = service(false);
+        AutomaticSnapshots fresh = automatic();
+        fresh.saveIfDue(50);
+        assertThat(names()).as("before the first scheduled time").isEmpty();
+        fresh.saveIfDue(100);
+        automatic().saveIfDue(100);
+        assertThat(names()).as("after a restart without a missed time").hasSize(1);
+
+        AutomaticSnapshots restarted = automatic();
+        restarted.saveIfDue(90_000);
+        restarted.saveIfDue(90_000);
+
+        assertThat(names()).hasSize(2);
+    }
+
+    @Test
     void staleScheduledSnapshotIsRepeatedOnceThereIsAQuorum() {
         AutomaticSnapshots automatic = automatic();
         isStale = true;

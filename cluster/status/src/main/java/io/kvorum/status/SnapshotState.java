@@ -1,5 +1,6 @@
 package io.kvorum.status;
 
+import io.kvorum.snapshot.schedule.SaveRules;
 import io.kvorum.snapshots.RestoreTestResult;
 import io.kvorum.snapshots.RestoreTestResult.Outcome;
 import io.kvorum.snapshots.SnapshotHealth;
@@ -13,14 +14,9 @@ import java.util.Optional;
 record SnapshotState(Snapshots latest, boolean isLocalOverdue, boolean isS3Overdue) {
     static final SnapshotState NONE = new SnapshotState(new Snapshots(null, null, null), false, false);
 
-    /** The time after startup for saving and uploading a first or missed snapshot. */
-    private static final Duration CATCH_UP = Duration.ofMinutes(30);
-
     static SnapshotState of(SnapshotHealth health, Instant now, Duration uptime) {
-        Optional<Instant> dueSince = health.interval()
-                .map(interval -> interval.multipliedBy(2))
-                .filter(allowed -> uptime.compareTo(allowed) > 0 || uptime.compareTo(CATCH_UP) > 0)
-                .map(now::minus);
+        Optional<Instant> dueSince =
+                SaveRules.maxAge(health.interval(), Duration.ZERO, uptime).map(now::minus);
         return new SnapshotState(
                 new Snapshots(
                         health.local().orElse(null),

@@ -18,17 +18,6 @@ final class LinkSilence implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(8);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** The port expires, in case this process is killed. */
-    private static final String RULES = """
-            table inet %1$s
-            delete table inet %1$s
-            table inet %1$s {
-              set ports { type inet_service; flags timeout; elements = { %2$s timeout 20s }; }
-              chain input { type filter hook input priority -10; tcp sport @ports drop; tcp dport @ports drop; }
-              chain output { type filter hook output priority -10; tcp sport @ports drop; tcp dport @ports drop; }
-            }
-            """;
-
     /** A test of the device. */
     interface Condition {
         boolean holds() throws IOException;
@@ -46,7 +35,16 @@ final class LinkSilence implements AutoCloseable {
     /** Returns at once if the host cannot load the rules, because the link must end anyway. */
     void keepWhile(Condition isConnected) throws IOException {
         try {
-            NftTables.load(IpFamily.IPV4, RULES.formatted(table, port));
+            // The port expires, in case this process is killed.
+            NftTables.load(IpFamily.IPV4, """
+            table inet %1$s
+            delete table inet %1$s
+            table inet %1$s {
+              set ports { type inet_service; flags timeout; elements = { %2$s timeout 20s }; }
+              chain input { type filter hook input priority -10; tcp sport @ports drop; tcp dport @ports drop; }
+              chain output { type filter hook output priority -10; tcp sport @ports drop; tcp dport @ports drop; }
+            }
+            """.formatted(table, port));
             isLoaded = true;
         } catch (CommandFailed e) {
             LOG.atWarn()

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.OperatorError;
+import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.sql.dialect.SqliteDialect;
 import io.kvorum.sql.endpoint.Datastore;
@@ -272,5 +273,21 @@ class SqliteFaultsTest implements StoreCalls {
                     .as("%s", each)
                     .isEqualTo("rw-------");
         }
+    }
+
+    @Test
+    void aHeldRevisionOutlastsCompaction() {
+        SqlStore sql = SqlStore.open(Datastore.defaultIn(directory), SqlSettings.DEFAULT, InstantSource.system());
+        store = sql;
+        Revision first = put("key", "first");
+        Runnable release = sql.holdCompaction();
+        Revision second = put("key", "second");
+
+        sql.compact(second);
+        assertThat(get("key", first)).contains("first");
+
+        release.run();
+        sql.compact(second);
+        assertThatThrownBy(() -> get("key", first)).hasMessageContaining("compacted");
     }
 }

@@ -39,11 +39,6 @@ import tools.jackson.databind.JsonNode;
         })
 final class BackupRestoreCommand implements Callable<Integer> {
     private static final String UNCHANGED = "Nothing was changed.";
-    private static final String NEXT_STEPS = """
-            The cluster is restored. Start this server, and join the other hosts as usual.
-            The server then restores the volumes; k3s status shows those that still wait.
-            %s
-            For each host that will not return, run: kubectl delete node NAME""";
     private static final String DRILL_STEPS = """
             The drill is prepared. Start this server; k3s status shows the volumes that still wait.
             It only reads the target, sends no notifications, and takes no virtual IP. Its applications run as usual.""";
@@ -147,11 +142,15 @@ final class BackupRestoreCommand implements Callable<Integer> {
     private String nextSteps() {
         return isDrill
                 ? DRILL_STEPS
-                : NEXT_STEPS.formatted(
-                        waitsForNodes
-                                ? "A volume waits until its node returns or is deleted."
-                                : "Without --map, the volumes of a node that is not Ready %d s after the start move to another node."
-                                        .formatted(Restores.NODE_WAIT.toSeconds()));
+                : """
+            The cluster is restored. Start this server, and join the other hosts as usual.
+            The server then restores the volumes; k3s status shows those that still wait.
+            %s
+            For each host that will not return, run: kubectl delete node NAME""".formatted(
+                                waitsForNodes
+                                        ? "A volume waits until its node returns or is deleted."
+                                        : "Without --map, the volumes of a node that is not Ready %d s after the start move to another node."
+                                                .formatted(Restores.NODE_WAIT.toSeconds()));
     }
 
     private JsonNode restoreSite(OfflineTarget target) throws IOException, InterruptedException {

@@ -158,8 +158,10 @@ final class RestoreRunner {
                         .addKeyValue("volume", request.claim())
                         .addKeyValue("node", node)
                         .addKeyValue("name", request.source().backup())
-                        .addKeyValue("action", request.hasKept() ? VolumeResult.KEPT : "restored")
-                        .log("the restore of a volume is complete");
+                        .log(
+                                request.hasKept()
+                                        ? "kept the existing data of a volume"
+                                        : "the restore of a volume is complete");
             } catch (IOException e) {
                 fail(
                         current(List.of(request), RestoreRequest.Stage.MOVE).getFirst(),

@@ -6,6 +6,7 @@ import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.model.Sha256;
 import io.kvorum.restic.BackupFailed;
+import io.kvorum.snapshot.schedule.SaveRules;
 import io.kvorum.store.Store;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,7 +59,7 @@ public record TargetState(
 
         /** Also returns true if the clock was set back by that much. */
         public boolean isOlderThan(Duration age, Instant now) {
-            return Duration.between(time, now).abs().compareTo(age) >= 0;
+            return SaveRules.hasPassed(age, time, now);
         }
     }
 

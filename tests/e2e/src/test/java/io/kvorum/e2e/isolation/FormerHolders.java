@@ -23,20 +23,6 @@ final class FormerHolders {
     private static final String DIRECTORY = "/var/lib/former";
     private static final Pattern ROUTE = Pattern.compile("(?m)^\\| `(/v1-k3s/[^`]+)`");
 
-    /** Requests a token for each pod on the node with each certificate, until the file stop exists. */
-    private static final String REQUEST_TOKENS = """
-            cd %1$s; rm -f stop; pods=%2$s/api/v1/pods?fieldSelector=spec.nodeName%%3D%3$s
-            until [ -e stop ]; do
-              for pem in *.pem; do
-                curl -sk -m 3 --cert $pem $pods | grep -o '"name":"reader-[^"]*"\\|"uid":"[^"]*"' | grep -A1 reader- | head -n 2 | paste -sd, >pod
-                grep -q uid pod || continue
-                curl -sk -m 3 --cert $pem -H 'Content-Type: application/json' %2$s/api/v1/namespaces/default/serviceaccounts/reader/token \\
-                  -d '{"spec":{"boundObjectRef":{"apiVersion":"v1","kind":"Pod",'$(cat pod)'}}}' | grep -o '"token":"[^"]*"' | cut -d'"' -f4 >token
-                [ ! -s token ] || mv token ${pem%%.pem}.token
-              done
-              sleep 1
-            done""";
-
     private final HolderSite site;
     private final SortedSet<Integer> holders = new TreeSet<>();
 
@@ -67,12 +53,22 @@ final class FormerHolders {
         holders.add(holder);
     }
 
+    /** Meanwhile, requests a token for a pod on the node with each certificate. */
     void requestTokensDuring(Runnable action) {
         site.on(HOST, "mkdir -p " + DIRECTORY);
         site.lab.spawn(
-                HOST,
-                "tokens",
-                List.of("bash", "-c", REQUEST_TOKENS.formatted(DIRECTORY, site.lab.url("h1"), HolderSite.NAME)));
+                HOST, "tokens", List.of("bash", "-c", """
+            cd %1$s; rm -f stop; pods=%2$s/api/v1/pods?fieldSelector=spec.nodeName%%3D%3$s
+            until [ -e stop ]; do
+              for pem in *.pem; do
+                curl -sk -m 3 --cert $pem $pods | grep -o '"name":"reader-[^"]*"\\|"uid":"[^"]*"' | grep -A1 reader- | head -n 2 | paste -sd, >pod
+                grep -q uid pod || continue
+                curl -sk -m 3 --cert $pem -H 'Content-Type: application/json' %2$s/api/v1/namespaces/default/serviceaccounts/reader/token \\
+                  -d '{"spec":{"boundObjectRef":{"apiVersion":"v1","kind":"Pod",'$(cat pod)'}}}' | grep -o '"token":"[^"]*"' | cut -d'"' -f4 >token
+                [ ! -s token ] || mv token ${pem%%.pem}.token
+              done
+              sleep 1
+            done""".formatted(DIRECTORY, site.lab.url("h1"), HolderSite.NAME)));
         action.run();
         site.on(HOST, "touch %s/stop".formatted(DIRECTORY));
     }

@@ -17,26 +17,6 @@ final class HolderSite extends ScriptedCluster {
     static final String BYSTANDER_MARKER = "marker-bystander";
     private static final String TARGET = "/var/lib/usb";
 
-    /** A pod with a Secret and a volume, which both have its marker: name, node, marker. */
-    private static final String APPLICATION = """
-            {apiVersion: v1, kind: Secret, metadata: {name: %1$s}, stringData: {marker: %3$s}}
-            ---
-            apiVersion: v1
-            kind: PersistentVolumeClaim
-            metadata: {name: %1$s, annotations: {volume.kubernetes.io/selected-node: %2$s}}
-            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
-            ---
-            apiVersion: v1
-            kind: Pod
-            metadata: {name: %1$s}
-            spec:
-              nodeName: %2$s
-              terminationGracePeriodSeconds: 0
-              containers:
-                - {name: main, image: 'busybox:1', imagePullPolicy: IfNotPresent, command: [httpd, -f, -h, /data], volumeMounts: [{name: data, mountPath: /data}, {name: secret, mountPath: /secret}]}
-              volumes: [{name: data, persistentVolumeClaim: {claimName: %1$s}}, {name: secret, secret: {secretName: %1$s}}]
-            """;
-
     /** Stands for Traefik, which runs on every server and reads all Secrets. */
     private static final String READER = """
             apiVersion: apps/v1
@@ -113,8 +93,26 @@ final class HolderSite extends ScriptedCluster {
         deploy(name, NAME, marker(holder));
     }
 
+    /** Starts a pod with a Secret and a volume, which both have the marker. */
     private void deploy(String name, String node, String marker) {
-        await("h1", "kubectl apply -f - <<'END'\n%sEND".formatted(APPLICATION.formatted(name, node, marker)));
+        await("h1", "kubectl apply -f - <<'END'\n%sEND".formatted("""
+            {apiVersion: v1, kind: Secret, metadata: {name: %1$s}, stringData: {marker: %3$s}}
+            ---
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: {name: %1$s, annotations: {volume.kubernetes.io/selected-node: %2$s}}
+            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
+            ---
+            apiVersion: v1
+            kind: Pod
+            metadata: {name: %1$s}
+            spec:
+              nodeName: %2$s
+              terminationGracePeriodSeconds: 0
+              containers:
+                - {name: main, image: 'busybox:1', imagePullPolicy: IfNotPresent, command: [httpd, -f, -h, /data], volumeMounts: [{name: data, mountPath: /data}, {name: secret, mountPath: /secret}]}
+              volumes: [{name: data, persistentVolumeClaim: {claimName: %1$s}}, {name: secret, secret: {secretName: %1$s}}]
+            """.formatted(name, node, marker)));
         await("h1", "kubectl exec %s -- sh -c 'cp /secret/marker /data/%s'".formatted(name, marker));
     }
 

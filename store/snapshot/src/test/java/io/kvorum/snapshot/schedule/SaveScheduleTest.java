@@ -3,22 +3,22 @@ package io.kvorum.snapshot.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.model.task.BackgroundTask;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class SnapshotScheduleTest {
+class SaveScheduleTest {
     private static final Instant NOON = Instant.parse("2026-02-09T12:00:30Z");
 
     private final AtomicReference<Instant> now = new AtomicReference<>(NOON);
-    private final Semaphore taken = new Semaphore(0);
 
     @Test
     void fieldsNamesAndIntervalsAreParsed() {
@@ -60,40 +60,22 @@ class SnapshotScheduleTest {
     }
 
     @Test
-    void manyMissedRunsTriggerOneCatchUpSnapshot() throws Exception {
-        try (var _ = schedule("@hourly", Optional.of(NOON.minusSeconds(90_000)))) {
-            assertThat(taken.tryAcquire(10, TimeUnit.SECONDS)).isTrue();
-            assertThat(taken.tryAcquire(100, TimeUnit.MILLISECONDS)).isFalse();
-        }
-    }
+    void theStepRunsAtTheScheduledTime() throws Exception {
+        Instant due = Instant.parse("2026-02-09T13:00:00Z");
+        now.set(due.minusMillis(100));
+        BlockingQueue<Long> slots = new LinkedBlockingQueue<>();
+        try (var schedule = new SaveSchedule(
+                BackgroundTask.named("test-schedule"),
+                Optional.of(CronTimes.parse("@hourly", ZoneOffset.UTC)),
+                now::get,
+                slot -> {
+                    slots.add(slot.orElseThrow());
+                    now.set(due);
+                })) {
+            schedule.start();
 
-    @Test
-    void noCatchUpSnapshotIsTakenIfTheLastRunWasNotMissed() throws Exception {
-        try (var _ = schedule("@hourly", Optional.of(NOON.minusSeconds(30)))) {
-            assertThat(taken.tryAcquire(100, TimeUnit.MILLISECONDS)).isFalse();
+            assertThat(slots.poll(10, TimeUnit.SECONDS)).isEqualTo(due.getEpochSecond() - 3600);
+            assertThat(slots.poll(10, TimeUnit.SECONDS)).isEqualTo(due.getEpochSecond());
         }
-        try (var _ = schedule("@hourly", Optional.empty())) {
-            assertThat(taken.tryAcquire(100, TimeUnit.MILLISECONDS)).isFalse();
-        }
-    }
-
-    @Test
-    void snapshotIsTakenAtTheScheduledTime() throws Exception {
-        now.set(Instant.parse("2026-02-09T12:59:59.900Z"));
-        Semaphore started = new Semaphore(0);
-        Supplier<Optional<Instant>> latest = () -> {
-            started.release();
-            return Optional.empty();
-        };
-        try (var _ =
-                new SnapshotSchedule(CronTimes.parse("@hourly", ZoneOffset.UTC), now::get, latest, taken::release)) {
-            assertThat(started.tryAcquire(10, TimeUnit.SECONDS)).isTrue();
-            now.set(Instant.parse("2026-02-09T13:00:00Z"));
-            assertThat(taken.tryAcquire(10, TimeUnit.SECONDS)).isTrue();
-        }
-    }
-
-    private SnapshotSchedule schedule(String text, Optional<Instant> latest) {
-        return new SnapshotSchedule(CronTimes.parse(text, ZoneOffset.UTC), now::get, () -> latest, taken::release);
     }
 }
