@@ -87,9 +87,13 @@ final class BackupSchedule implements AutoCloseable {
         List<String> problems = new ArrayList<>();
         for (BackupTarget target : context.settings().targets()) {
             var operations = new BackupOperations(context, target, _ -> {});
+            // A restored cluster has backups before it saves its first, and a rotation must reach them too.
+            if (context.state(target).peek().mark().isEmpty()) {
+                context.state(target).update(state -> state.mark().isEmpty() ? state.withMark(keys.mark()) : state);
+            }
             runIf(
                     target,
-                    state -> !state.mark().isEmpty() && !state.mark().equals(keys.mark()),
+                    state -> !state.mark().equals(keys.mark()),
                     () -> problems.addAll(operations.replaceToken().problems()));
             if (slot.isPresent()
                     && hasRunFor(context.restores().peek().waiting().isEmpty() ? START_DELAY : Duration.ofHours(1))) {

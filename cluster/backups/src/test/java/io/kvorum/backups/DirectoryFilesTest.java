@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.backups.repository.RepositorySetup;
+import io.kvorum.backups.repository.UploadLog;
 import io.kvorum.backups.storage.BandwidthLimit;
 import io.kvorum.backups.storage.DirectoryFiles;
 import io.kvorum.restic.RepositoryFiles;
@@ -47,6 +48,25 @@ class DirectoryFilesTest {
 
         assertThat(files.list("index")).isEmpty();
         assertThat(root.resolve("partial")).isEmptyDirectory();
+    }
+
+    @Test
+    void anEarlierBackupIsReadWithoutLaterIndexFilesAndSnapshots() throws IOException {
+        var log = new UploadLog(files);
+        String later = "b".repeat(64);
+        for (String directory : List.of("index/", "snapshots/")) {
+            log.recording(1).write(directory + ID, 1, new ByteArrayInputStream(new byte[1]));
+            log.recording(2).write(directory + later, 1, new ByteArrayInputStream(new byte[1]));
+        }
+        log.recording(2).write("index/" + ID, 1, new ByteArrayInputStream(new byte[1]));
+
+        assertThat(log.asOf(1, ID).list("index"))
+                .extracting(RepositoryFiles.Entry::name)
+                .containsExactly(ID);
+        assertThat(log.asOf(1, ID).list("snapshots"))
+                .extracting(RepositoryFiles.Entry::name)
+                .containsExactly(ID);
+        assertThat(log.asOf(2, later).list("index")).hasSize(2);
     }
 
     @Test

@@ -246,6 +246,23 @@ class BackupFaultsTest {
     }
 
     @Test
+    @Order(8)
+    void aFalseIndexFileOfALaterBackupLeavesAnEarlierOneRestorable() {
+        String repository = USB + "/"
+                + BackupSite.volume(site.json(TO_USB), "till-data")
+                        .path("repository")
+                        .asString();
+        String id = "f".repeat(64);
+        String files = "%1$s/index/%2$s %1$s/uploads/%3$016x%2$.48s".formatted(repository, id, 1000);
+        site.on("h2", "echo false | tee " + files);
+
+        site.run("k3s backup restore --claim default/till-data --replace --backup-target " + USB);
+
+        site.on("h2", "rm " + files);
+        site.awaitOutput("kubectl exec till -- cat /data/sale", "first");
+    }
+
+    @Test
     @Order(9)
     void pruningFreesSpace() {
         site.run("k3s backup prune --retention 1 --backup-target " + USB);
