@@ -271,7 +271,7 @@ final class TokenCommand implements Runnable {
                     .getOut()
                     .println(
                             "Token rotated; the new token is in server/token on every server. Nodes that have already joined "
-                                    + "need no restart.\nOnly the new token opens the backups. Store it away from the site, and then run: k3s backup confirm-token");
+                                    + "need no restart.\nWith backups, store the new token away from the site. Keep the old one until k3s backup confirm-token succeeds.");
             return 0;
         }
     }

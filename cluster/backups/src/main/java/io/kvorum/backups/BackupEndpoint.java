@@ -1,6 +1,7 @@
 package io.kvorum.backups;
 
 import io.kvorum.backups.repository.BackupCatalogue;
+import io.kvorum.backups.repository.BackupKeys;
 import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.restore.CopySelector;
@@ -92,10 +93,7 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
             case "verify" -> lock.call(progress, () -> onEach(targets, name, progress, each -> each.verify(name)));
             case "prune", "prune-other-writers" ->
                 lock.call(progress, () -> onEach(targets, name, progress, each -> each.prune(request)));
-            case "confirm-token" -> {
-                context.tokenConfirmation().confirm(context.server().password().get());
-                yield result("backups", List.of(), List.of());
-            }
+            case "confirm-token" -> lock.call(progress, () -> confirmToken(progress));
             case "confirm-loss" -> confirmLoss(order(request).claims());
             case "restore" -> restore(order(request), targets, isDryRun, progress);
             case "cancel" ->
@@ -111,6 +109,25 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
 
     private static RestoreOrder order(BackupRequest request) {
         return Optional.ofNullable(request.order()).orElseThrow(() -> new BackupFailed("the request names no volume"));
+    }
+
+    private ObjectNode confirmToken(Consumer<String> progress) throws IOException, InterruptedException {
+        BackupKeys keys = context.keys();
+        List<String> problems = new ArrayList<>();
+        for (BackupTarget target : context.settings().targets()) {
+            if (!context.settings().isDrill()
+                    && !context.state(target).read().mark().equals(keys.mark())) {
+                new BackupOperations(context, target, progress)
+                        .replaceToken()
+                        .problems()
+                        .forEach(problem -> problems.add("%s still needs the previous token, so keep that one too: %s"
+                                .formatted(target, problem)));
+            }
+        }
+        if (problems.isEmpty()) {
+            context.tokenConfirmation().confirm(keys.token());
+        }
+        return result("backups", List.of(), problems);
     }
 
     private ObjectNode confirmLoss(List<String> claims) {
@@ -173,6 +190,14 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
             Restores.Outcome outcome = restores.run(requests, progress);
             plan.problems().addAll(outcome.problems());
             requests = outcome.requests();
+            for (RestoreRequest done : outcome.problems().isEmpty() ? requests : List.<RestoreRequest>of()) {
+                context.settings()
+                        .targets()
+                        .forEach(target -> context.state(target)
+                                .update(state -> state.withoutLosses(loss -> loss.claim()
+                                                .equals(done.claim())
+                                        && loss.backup().equals(done.source().backup()))));
+            }
         }
         return result(
                 "restores", requests.stream().map(RestoreRequest::describe).toList(), plan.problems());

@@ -125,7 +125,7 @@ final class BackupHealth {
                         .map(left -> "%s on %s".formatted(left.volume().path(), left.node())));
         if (context.tokenConfirmation().isOutdated(context.server().password().get())) {
             problems.add(ProblemKind.TOKEN_COPY_OUTDATED.of(
-                    "", "The token was rotated, and only the new one opens the backups."));
+                    "", "The token was rotated, and the backups will need the new one."));
         }
         return problems;
     }

@@ -121,6 +121,15 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
                 .with(history);
     }
 
+    /** Enters the backups that a restored cluster has inherited, unless it has saved one meanwhile. */
+    Outcome readHistory() throws InterruptedException {
+        return attempt((catalogue, _) -> {
+            BackupHistory history = context.history(catalogue);
+            context.state(target)
+                    .update(state -> state.savedAt().equals(Instant.EPOCH) ? withCopies(state, history) : state);
+        });
+    }
+
     /** Makes the current token open the target. */
     Outcome replaceToken() throws InterruptedException {
         return attempt((catalogue, _) -> {

@@ -89,6 +89,9 @@ final class BackupSchedule implements AutoCloseable {
             var operations = new BackupOperations(context, target, _ -> {});
             // A restored cluster has backups before it saves its first, and a rotation must reach them too.
             if (context.state(target).peek().mark().isEmpty()) {
+                if (context.state(target).isFromSnapshot()) {
+                    operations.readHistory();
+                }
                 context.state(target).update(state -> state.mark().isEmpty() ? state.withMark(keys.mark()) : state);
             }
             runIf(

@@ -52,7 +52,7 @@ final class VolumeRestore {
         if (!staged.isPublished()) {
             return VolumeResult.KEPT;
         }
-        return staged.hasReplacedData() ? VolumeResult.REPLACED : "";
+        return staged.hasReplacedData() ? VolumeResult.REPLACED : VolumeResult.NONE;
     }
 
     List<VolumeResult> cleanUp(ReplacedData replaced) throws IOException, InterruptedException {

@@ -71,7 +71,7 @@ record BackupOutput(OutputFormat format, PrintWriter out, PrintWriter err) {
             out.println(conclusion);
             if (result.findValuesAsString("action").contains(VolumeResult.REPLACED)) {
                 out.println(
-                        "The replaced data stays for 7 days in the directory .replaced of the node's storage path.");
+                        "The replaced data stays for 7 days in the directory .replaced beside the volume, or for a replicated one in the storage path.");
             }
         });
     }

@@ -41,7 +41,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
     private static final String UNCHANGED = "Nothing was changed.";
     private static final String DRILL_STEPS = """
             The drill is prepared. Start this server; k3s status shows the volumes that still wait.
-            It only reads the target, sends no notifications, and takes no virtual IP. Its applications run as usual.""";
+            It only reads the target, sends no notifications, and takes no virtual IP. Its applications run as usual.
+            It cannot reach the site's nodes, and reports them as not ready.""";
 
     @Mixin
     private BackupFlags flags;
@@ -117,7 +118,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
             flags.require(!isForVolumes && !isDryRun, "--cancel applies to all restores, and has no dry run");
             return output.restores(flags.send("cancel", ""), "These restores are cancelled.");
         }
-        if (!isForVolumes && !flags.namesTarget() && Files.isRegularFile(Path.of(name))) {
+        if (!isForVolumes && !flags.namesTarget() && !name.isEmpty()) {
             return restoreFile(Path.of(name).toAbsolutePath());
         }
         if (!isForVolumes) {
@@ -176,6 +177,11 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
     /** A snapshot or bundle has no volume data. */
     private int restoreFile(Path file) {
+        if (!Files.isRegularFile(file)) {
+            throw new OperatorError(
+                    "there is no file %s; for the name of a backup, also set --claim, --node or --backup-target"
+                            .formatted(file));
+        }
         flags.require(
                 nodes.isEmpty() && !isDrill && !allowsLive && !replaces,
                 "--map, --drill, --allow-live and --replace apply only to a backup in a target");

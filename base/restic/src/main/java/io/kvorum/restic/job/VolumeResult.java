@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes the disk space that the volume uses
  * @param error empty on success; with a snapshot, the reason why it is not of one point in time
  * @param position of the saved directory; null from release 1.0
- * @param action {@link #KEPT} or {@link #REPLACED}, if a restore found data in the directory
+ * @param action what a restore did with the data in the directory: {@link #KEPT}, {@link #REPLACED}, or {@link #NONE} if it had none
  */
 public record VolumeResult(
         String volume,
@@ -28,6 +28,7 @@ public record VolumeResult(
     public static final String LIVE = "live";
     public static final String KEPT = "kept";
     public static final String REPLACED = "replaced";
+    public static final String NONE = "none";
 
     /** Validates the fields, because a node writes them. */
     public VolumeResult {

@@ -1,6 +1,7 @@
 package io.kvorum.backups.repository;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 
 /**
  * A cluster as the writer of one target. Each restore of the datastore starts a new writer. It is part of the manifest's format.
@@ -11,4 +12,10 @@ import java.time.Instant;
  */
 public record BackupWriter(String id, String base, long since, Instant created) {
     public static final BackupWriter FIRST = new BackupWriter("", "", 0, Instant.EPOCH);
+
+    public String describe() {
+        return id.isEmpty()
+                ? "the original cluster"
+                : "the cluster that was restored at " + created.truncatedTo(ChronoUnit.SECONDS);
+    }
 }

@@ -84,8 +84,9 @@ public final class SpaceShares {
                         Math.clamp(share - other.getValue(), 0, Math.max(other.getValue(), total / SMALL_PART)))
                 .sum();
         if (kept > 0 && used.getOrDefault(party, 0L) + bytes > share && freeBytes - bytes < kept) {
-            throw new BackupFailed("the %s %s has used its share of the target; the last %d MiB are kept for the others"
-                    .formatted(kind, party, kept >> 20));
+            throw new BackupFailed(
+                    "the target is too full: the %s %s has used its share, and the last %d MiB are kept for the others"
+                            .formatted(kind, party, kept >> 20));
         }
     }
 

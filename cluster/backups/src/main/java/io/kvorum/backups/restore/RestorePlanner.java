@@ -136,6 +136,9 @@ public final class RestorePlanner {
         if (site.isReady(wanted)) {
             return wanted;
         }
+        if (!order.toNode().isEmpty() && site.node(wanted).isEmpty()) {
+            throw new BackupFailed("--to-node: there is no node named " + wanted);
+        }
         return site.nodeFor(List.of(volume), List.of())
                 .filter(_ -> order.toNode().isEmpty() && !order.node().isEmpty())
                 .orElseThrow(() ->

@@ -18,6 +18,7 @@ import io.kvorum.restic.job.NodeJob;
 import io.kvorum.snapshot.EtcdBucket;
 import io.kvorum.snapshot.SnapshotFile;
 import io.kvorum.snapshot.SnapshotWriter;
+import io.kvorum.snapshots.restore.RestoredNodes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,12 @@ import tools.jackson.databind.json.JsonMapper;
  * @param missing the claims that have no data in this backup or an earlier one
  * @param notes what the operator should know before the restore
  */
-public record SitePlan(BackupManifest backup, List<RestoreRequest> requests, List<String> missing, List<String> notes) {
+public record SitePlan(
+        BackupManifest backup,
+        List<RestoreRequest> requests,
+        List<String> missing,
+        List<String> notes,
+        boolean isDrill) {
     /**
      * The arguments of the command.
      *
@@ -60,7 +66,7 @@ public record SitePlan(BackupManifest backup, List<RestoreRequest> requests, Lis
         }
         BackupHistory history = BackupHistory.until(backups, backup);
         List<BackupManifest> line = history.line();
-        var plan = new SitePlan(backup, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        var plan = new SitePlan(backup, new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), order.isDrill());
         for (SavedVolume volume : backup.volumes()) {
             if (order.isDrill() && volume.source().volume().isShared()) {
                 plan.notes.add("note: the drill does not restore %s, because the site uses the same share"
@@ -128,11 +134,7 @@ public record SitePlan(BackupManifest backup, List<RestoreRequest> requests, Lis
                                                     .formatted(
                                                             head.name(),
                                                             head.time(),
-                                                            head.writer().id().isEmpty()
-                                                                    ? "the original cluster"
-                                                                    : "restored "
-                                                                            + head.writer()
-                                                                                    .created()))
+                                                            head.writer().describe()))
                                             .collect(Collectors.joining(" and "))));
         }
         BackupManifest backup = backups.stream()
@@ -175,6 +177,15 @@ public record SitePlan(BackupManifest backup, List<RestoreRequest> requests, Lis
                     key.equals(SharedRecord.PREFIX + RestoreQueue.NAME)
                             ? JsonMapper.shared().writeValueAsString(new RestoreQueue(requests))
                             : "null");
+        }
+        if (isDrill && RestoredNodes.isNode(key)) {
+            return RecordCodec.encode(new KeyValue(
+                    item.key(),
+                    RestoredNodes.withoutAddresses(item.value()),
+                    item.created(),
+                    item.modified(),
+                    item.version(),
+                    item.lease()));
         }
         if (!password.equals(oldPassword) && key.equals(BootstrapCipher.storageKey(oldPassword))) {
             byte[] plain = BootstrapCipher.decrypt(oldPassword, item.value().utf8())

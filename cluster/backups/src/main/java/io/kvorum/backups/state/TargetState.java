@@ -1,7 +1,6 @@
 package io.kvorum.backups.state;
 
 import io.kvorum.backups.repository.BackupHistory;
-import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.model.Sha256;
@@ -12,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -100,11 +100,30 @@ public record TargetState(
                 volumes,
                 damaged,
                 sequence,
-                history.rivals().stream().findFirst().map(BackupManifest::name).orElse(""),
+                history.rivals().stream()
+                        .findFirst()
+                        .map(rival -> "%s, from %s"
+                                .formatted(rival.name(), rival.writer().describe()))
+                        .orElse(""),
                 history.losses().stream()
                         .filter(DataLoss::isOpen)
                         .limit(MAX_LOSSES)
                         .toList());
+    }
+
+    /** Stops reporting the losses of a claim that was restored. The next backup decides again. */
+    public TargetState withoutLosses(Predicate<DataLoss> isRestored) {
+        return new TargetState(
+                slot,
+                savedAt,
+                backup,
+                test,
+                mark,
+                volumes,
+                damaged,
+                sequence,
+                otherWriter,
+                losses.stream().filter(isRestored.negate()).toList());
     }
 
     public TargetState tested(Instant now, List<String> problems) {

@@ -3,8 +3,10 @@ package io.kvorum.snapshots.restore;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
 import io.kvorum.files.FileDamage;
+import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
+import io.kvorum.model.OperatorError;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.store.KeyScan;
@@ -82,6 +84,25 @@ public final class RestoredNodes {
         } catch (StoreException | UncheckedIOException e) {
             logFailure(e);
         }
+    }
+
+    public static boolean isNode(String key) {
+        return key.startsWith(StoredObject.NODES);
+    }
+
+    /** Edits a stored Node for a drill, which has the site's credentials and so must not know how to reach its kubelets and pods. */
+    public static Bytes withoutAddresses(Bytes stored) {
+        ObjectNode node = StoredObject.decode(stored);
+        if (node.isEmpty()) {
+            throw new OperatorError(
+                    "a drill cannot remove the addresses from Nodes that are stored encrypted; restore on an isolated network instead");
+        }
+        node.withObjectProperty("status").remove("addresses");
+        ObjectNode annotations = node.withObject("/metadata/annotations");
+        annotations.remove(annotations.propertyNames().stream()
+                .filter(name -> name.matches("flannel\\..*|.*[-/](ip|ipv6|address|dns|hostname)"))
+                .toList());
+        return StoredObject.encode(node, stored);
     }
 
     /** Deletes the marker file. */

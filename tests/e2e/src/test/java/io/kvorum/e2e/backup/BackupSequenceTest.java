@@ -160,6 +160,13 @@ class BackupSequenceTest {
         site.run("kubectl exec till -- sh -c 'echo drill >/data/sales'");
         if (hasFlag) {
             assertThat(site.failure("k3s backup save")).contains("only reads the target");
+            assertThat(site.attempt(
+                                    spare,
+                                    "kubectl get nodes -o jsonpath={..addresses}; ip route; bridge fdb; kubectl get --raw /api/v1/nodes/%s/proxy/healthz"
+                                            .formatted(live))
+                            .out())
+                    .doesNotContain(lab.address(live))
+                    .doesNotEndWith("ok");
         }
         lab.powerOff(spare);
         lab.powerOn(spare);

@@ -288,8 +288,7 @@ class VolumeLifecycleTest {
         String promote = "k3s volume promote %s --node %s".formatted(CLAIM, owner);
 
         assertThat(site.failure(promote)).contains("only if its disk failed", "--accept-data-loss");
-        assertThat(site.attempt(owner, "kvorum volume check-host").expectFailure())
-                .contains("only current copy");
+        assertThat(site.on(owner, "! kvorum volume check-host 2>&1")).contains("only current copy");
         site.run(promote + " --accept-data-loss");
 
         assertIntact();
