@@ -254,7 +254,7 @@ class BackupFaultsTest {
                         .asString();
         String id = "f".repeat(64);
         String files = "%1$s/index/%2$s %1$s/uploads/%3$016x%2$.48s".formatted(repository, id, 1000);
-        site.on("h2", "echo false | tee " + files);
+        site.on("h2", "mkdir -p %s/uploads; echo false | tee %s".formatted(repository, files));
 
         site.run("k3s backup restore --claim default/till-data --replace --backup-target " + USB);
 
