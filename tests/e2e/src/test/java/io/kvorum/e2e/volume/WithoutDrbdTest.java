@@ -27,7 +27,7 @@ class WithoutDrbdTest {
         site.run("echo '%s' | kubectl create -f -".formatted(GuestSite.claim("data", "replicated", "1Gi")));
 
         site.awaitOutput(
-                "kubectl describe pvc data", "h1: the kernel module drbd is missing; install linux-modules-extra");
+                "kubectl describe pvc data", "h1: the kernel module drbd is missing; install linux-image-generic");
         site.run("kubectl create -f "
                 + Lab.repository().resolve("tests/e2e/src/test/resources/volumes/lost-owner.yaml"));
         assertThat(request("a", 1, "EXCLUDE")).contains("\"accepted\":false", "\"volume\":null");
