@@ -3,20 +3,25 @@ package io.kvorum.server;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.drbd.DrbdHost;
+import io.kvorum.drbd.IrreplaceableCopies;
 import io.kvorum.drbd.NodeVolumes;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.kubelet.Kubelet;
 import io.kvorum.kubelet.config.KubeletConfig;
+import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.network.overlay.OverlayConfig;
 import io.kvorum.replication.Arbiter;
 import io.kvorum.server.node.KubeletStartup;
 import io.kvorum.server.store.ServerFiles;
 import io.kvorum.store.Store;
 import io.kvorum.volumes.History;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** Starts a node's replicated volumes. */
-final class VolumeStartup {
+public final class VolumeStartup {
     private VolumeStartup() {}
 
     /** @param client authenticates as the node */
@@ -42,5 +47,10 @@ final class VolumeStartup {
     static Supplier<History> history(Store store, ServerFiles files) {
         long clusterId = store instanceof EmbeddedStore ? files.member().clusterId() : 0;
         return () -> new History(clusterId, store.status().revision().value());
+    }
+
+    /** See {@link IrreplaceableCopies#in}. */
+    public static List<String> irreplaceableCopies(Path dataDirectory) throws IOException {
+        return IrreplaceableCopies.in(NodePaths.under(dataDirectory).replicatedVolumes());
     }
 }

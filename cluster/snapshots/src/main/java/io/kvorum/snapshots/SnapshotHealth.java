@@ -1,5 +1,6 @@
 package io.kvorum.snapshots;
 
+import io.kvorum.snapshot.schedule.SaveRules;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -18,4 +19,9 @@ public record SnapshotHealth(
         Optional<Instant> s3,
         Optional<Duration> interval,
         boolean isS3Enabled,
-        Optional<RestoreTestResult> restoreTest) {}
+        Optional<RestoreTestResult> restoreTest) {
+    /** Returns the age at which a snapshot is overdue; empty if none is expected yet. */
+    public Optional<Duration> maxAge(Duration uptime) {
+        return SaveRules.maxAge(interval, Duration.ZERO, uptime);
+    }
+}

@@ -1,6 +1,5 @@
 package io.kvorum.status;
 
-import io.kvorum.snapshot.schedule.SaveRules;
 import io.kvorum.snapshots.RestoreTestResult;
 import io.kvorum.snapshots.RestoreTestResult.Outcome;
 import io.kvorum.snapshots.SnapshotHealth;
@@ -15,8 +14,7 @@ record SnapshotState(Snapshots latest, boolean isLocalOverdue, boolean isS3Overd
     static final SnapshotState NONE = new SnapshotState(new Snapshots(null, null, null), false, false);
 
     static SnapshotState of(SnapshotHealth health, Instant now, Duration uptime) {
-        Optional<Instant> dueSince =
-                SaveRules.maxAge(health.interval(), Duration.ZERO, uptime).map(now::minus);
+        Optional<Instant> dueSince = health.maxAge(uptime).map(now::minus);
         return new SnapshotState(
                 new Snapshots(
                         health.local().orElse(null),

@@ -2,9 +2,8 @@ package io.kvorum.cli.status;
 
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.cli.options.OutputFormat;
-import io.kvorum.drbd.IrreplaceableCopies;
-import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.model.OperatorError;
+import io.kvorum.server.VolumeStartup;
 import io.kvorum.server.host.Logging;
 import io.kvorum.volumes.VolumeClient;
 import io.kvorum.volumes.VolumeStatus;
@@ -203,8 +202,7 @@ public final class VolumeCommand implements Runnable {
         @Override
         public Integer call() throws IOException {
             Logging.start(false);
-            List<String> volumes =
-                    IrreplaceableCopies.in(NodePaths.under(dataDirectory).replicatedVolumes());
+            List<String> volumes = VolumeStartup.irreplaceableCopies(dataDirectory);
             if (!volumes.isEmpty()) {
                 throw new OperatorError(
                         "this host may have the only current copy of %s; wait until k3s volume list shows Healthy"

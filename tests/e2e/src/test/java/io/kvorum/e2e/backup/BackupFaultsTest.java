@@ -274,6 +274,22 @@ class BackupFaultsTest {
     }
 
     @Test
+    @Order(9)
+    void theLastCopyOfAnEmptiedVolumeIsKeptUntilTheLossIsConfirmed() {
+        String last = site.json(TO_USB).at("/backups/0/name").asString();
+        String list = "k3s backup list --backup-target " + USB;
+        site.run("kubectl exec stock -- rm /data/item; for run in 1 2; do %s; done".formatted(TO_USB));
+        site.awaitOutput("k3s status", "default/stock-data has shrunk sharply");
+        assertThat(site.run("k3s backup prune --other-writers --backup-target %s; %s".formatted(USB, list)))
+                .contains(last);
+
+        site.run("k3s backup confirm-loss default/stock-data; k3s backup prune --backup-target " + USB);
+
+        assertThat(site.run(list)).doesNotContain(last);
+        site.run("kubectl exec stock -- sh -c 'echo apples >/data/item'");
+    }
+
+    @Test
     @Order(10)
     void theVolumesOfALostNodeAreRestoredFromPeers() {
         lab.powerOff("h3");

@@ -36,6 +36,8 @@ final class CommandsTestedElsewhere {
                 "WitnessTest starts a server with these arguments");
         Stream.of(
                         "k3s volume list",
+                        "k3s volume check-host",
+                        "k3s volume promote",
                         "k3s volume migrate NAMESPACE/NAME",
                         "k3s volume promote NAMESPACE/NAME --node NODE",
                         "k3s volume verify NAMESPACE/NAME")
@@ -86,6 +88,11 @@ final class CommandsTestedElsewhere {
                         "k3s backup list",
                         "k3s backup verify",
                         "k3s backup prune",
+                        "k3s backup prune --other-writers",
+                        "k3s backup confirm-loss",
+                        "k3s backup confirm-loss NAMESPACE/NAME",
+                        "k3s backup confirm-token",
+                        "k3s backup restore --cancel",
                         "k3s backup restore --claim NAMESPACE/NAME --replace",
                         "k3s backup restore --claim NAMESPACE/NAME --to-claim NAMESPACE/COPY",
                         "k3s backup restore --node LOST --to-node NODE",
@@ -94,6 +101,7 @@ final class CommandsTestedElsewhere {
                         "k3s restic -r /mnt/usb/cluster dump latest /site/manifest.json",
                         "k3s restic -r /mnt/usb/REPOSITORY restore SNAPSHOT:/volume --target DIRECTORY")
                 .forEach(command -> reasons.put(command, "BackupTest or BackupFaultsTest runs it"));
+        reasons.put("k3s backup restore --backup-target TARGET --token TOKEN --drill", "BackupSequenceTest runs it");
         reasons.put("k3s crictl", "ContainerRuntimeTest runs crictl with an external runtime");
         reasons.put("k3s secrets-encrypt", "names the command, whose subcommands this test runs");
         reasons.put("kubectl get pods", "most end-to-end tests run it");
