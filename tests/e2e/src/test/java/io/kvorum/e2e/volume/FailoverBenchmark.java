@@ -64,8 +64,6 @@ class FailoverBenchmark {
     }
 
     private void record(String event, long startNanos) {
-        Duration time = Duration.ofNanos(System.nanoTime() - startNanos);
-        System.out.printf("%s: %d ms%n", event, time.toMillis());
-        table.add("power loss of the leader, until the " + event, time);
+        table.add("power loss of the leader, until the " + event, Duration.ofNanos(System.nanoTime() - startNanos));
     }
 }
