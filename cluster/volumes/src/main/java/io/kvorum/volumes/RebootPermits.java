@@ -39,7 +39,7 @@ record RebootPermits(
     }
 
     /** Each volume that is in use on this node needs a current copy elsewhere. */
-    static boolean volumesTolerate(String node, List<VolumeStatus> volumes) {
+    private static boolean volumesTolerate(String node, List<VolumeStatus> volumes) {
         return volumes.stream()
                 .filter(volume -> volume.copies().stream()
                         .anyMatch(copy -> copy.owner() && copy.node().equals(node)))

@@ -5,7 +5,7 @@ package io.kvorum.backups.repository;
  *
  * @param origin see {@link io.kvorum.backups.node.LocalVolume#origin}
  * @param backup has the last copy
- * @param isOpen false once the data is back, was replaced on request, or the operator has confirmed the loss
+ * @param isOpen false once the data is back, or the operator has confirmed the loss
  */
 public record DataLoss(Kind kind, String claim, String origin, String backup, long bytes, boolean isOpen) {
     /** How the data was lost. */

@@ -32,9 +32,7 @@ final class DataLosses {
                         .ifPresent(all::add);
             }
         }
-        all.removeIf(found -> known.stream()
-                .anyMatch(old ->
-                        old.backup().equals(found.backup()) && old.origin().equals(found.origin())));
+        all.removeIf(found -> known.stream().anyMatch(old -> old.id().equals(found.id())));
         known.stream().map(loss -> updated(loss, backup)).forEach(all::add);
         all.removeIf(loss -> !loss.isOpen());
         Map<String, Integer> counts = new HashMap<>();
