@@ -67,7 +67,10 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
                             .withMark(catalogue.keys().mark()));
             outcome.problems()
                     .addAll(delete(
-                            catalogue, expired(history, context.settings().retention()), false));
+                            catalogue,
+                            history,
+                            expired(history, context.settings().retention()),
+                            false));
         });
         context.state(target).update(state -> state.attempted(context.server().now(), result.problems()));
         if (result.problems().isEmpty()) {
@@ -93,16 +96,16 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
                 || catalogue.target().writable().stream().allMatch(location -> location.freeBytes() >= FULL_BYTES)) {
             return;
         }
-        List<BackupManifest> oldest =
-                expired(context.history(catalogue), BackupRetention.ofCount(retention.count())).reversed().stream()
-                        .limit(1)
-                        .toList();
+        BackupHistory history = context.history(catalogue);
+        List<BackupManifest> oldest = expired(history, BackupRetention.ofCount(retention.count())).reversed().stream()
+                .limit(1)
+                .toList();
         if (!oldest.isEmpty()) {
             LOG.atWarn()
                     .addKeyValue("name", oldest.getFirst().name())
                     .addKeyValue("subject", target)
                     .log("the backup target is full; deleting its oldest backup");
-            delete(catalogue, oldest, true).forEach(progress);
+            delete(catalogue, history, oldest, true).forEach(progress);
         }
     }
 
@@ -176,21 +179,22 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
     /** Deletes the backups that the request selects, or else those beyond the server's retention. */
     Outcome prune(BackupRequest request) throws InterruptedException {
         return attempt((catalogue, outcome) -> {
-            outcome.backups().addAll(selectForPruning(request, catalogue));
+            BackupHistory before = context.history(catalogue);
+            outcome.backups().addAll(selectForPruning(request, catalogue, before));
             if (!request.dryRun()
                     && (request.name().isEmpty() || !outcome.backups().isEmpty())) {
-                outcome.problems().addAll(delete(catalogue, outcome.backups(), true));
+                outcome.problems().addAll(delete(catalogue, before, outcome.backups(), true));
                 BackupHistory history = context.history(catalogue);
                 context.state(target).update(state -> withCopies(state, history));
             }
         });
     }
 
-    private List<BackupManifest> selectForPruning(BackupRequest request, BackupCatalogue catalogue) throws IOException {
+    private List<BackupManifest> selectForPruning(
+            BackupRequest request, BackupCatalogue catalogue, BackupHistory history) throws IOException {
         if (!request.name().isEmpty()) {
             return catalogue.named(request.name()).stream().toList();
         }
-        BackupHistory history = context.history(catalogue);
         if (request.operation().equals("prune-other-writers")) {
             return history.rivals();
         }
@@ -201,12 +205,13 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
                         .expired(history.managed(context.server().now()), neededForRestores());
     }
 
-    private List<String> delete(BackupCatalogue catalogue, List<BackupManifest> backups, boolean isThorough)
+    private List<String> delete(
+            BackupCatalogue catalogue, BackupHistory history, List<BackupManifest> backups, boolean isThorough)
             throws IOException, InterruptedException {
         var pruner = new BackupPruner(
                 catalogue,
                 context.state(target).read().damaged(),
-                context.history(catalogue).isAlone(context.server().now()),
+                history.isAlone(context.server().now()),
                 progress);
         List<String> problems = pruner.delete(backups, context.server().clusterId(), isThorough);
         context.state(target).update(state -> state.withDamage(pruner.damaged()));

@@ -108,8 +108,6 @@ final class BackupRestoreCommand implements Callable<Integer> {
             description = "Backup to restore (default: the newest), or a snapshot or bundle file.")
     private String name;
 
-    private boolean waitsForNodes;
-
     @Override
     public Integer call() {
         BackupOutput output = flags.output();
@@ -122,8 +120,11 @@ final class BackupRestoreCommand implements Callable<Integer> {
             return restoreFile(Path.of(name).toAbsolutePath());
         }
         if (!isForVolumes) {
-            JsonNode result = flags.offline(s3, this::restoreSite);
-            return output.restores(result, isDryRun ? UNCHANGED : nextSteps());
+            boolean hadDrill = host().hasDrill();
+            var order = new SitePlan.Order(
+                    name, nodes, replaces || hadDrill, allowsLive, resets && !isDrill && !hadDrill, isDrill);
+            return output.restores(
+                    flags.offline(s3, target -> restoreSite(target, order)), isDryRun ? UNCHANGED : nextSteps(order));
         }
         flags.require(
                 nodes.isEmpty() && !resets && !isDrill && !allowsLive,
@@ -140,7 +141,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
                                 : "The restore is not complete.");
     }
 
-    private String nextSteps() {
+    private String nextSteps(SitePlan.Order order) {
         return isDrill
                 ? DRILL_STEPS
                 : """
@@ -148,18 +149,15 @@ final class BackupRestoreCommand implements Callable<Integer> {
             The server then restores the volumes; k3s status shows those that still wait.
             %s
             For each host that will not return, run: kubectl delete node NAME""".formatted(
-                                waitsForNodes
+                                order.waitsForNodes()
                                         ? "A volume waits until its node returns or is deleted."
                                         : "Without --map, the volumes of a node that is not Ready %d s after the start move to another node."
                                                 .formatted(Restores.NODE_WAIT.toSeconds()));
     }
 
-    private JsonNode restoreSite(OfflineTarget target) throws IOException, InterruptedException {
+    private JsonNode restoreSite(OfflineTarget target, SitePlan.Order order) throws IOException, InterruptedException {
         SiteRestore restore = host();
-        boolean hadDrill = restore.hasDrill();
-        waitsForNodes = resets && !isDrill && !hadDrill;
-        SitePlan plan =
-                target.plan(new SitePlan.Order(name, nodes, replaces || hadDrill, allowsLive, waitsForNodes, isDrill));
+        SitePlan plan = target.plan(order);
         BackupOutput output = flags.output();
         output.progress("using the backup %s of %s"
                 .formatted(plan.backup().name(), plan.backup().time()));

@@ -44,8 +44,12 @@ public record SiteRestore(Path configFile, Path dataDirectory, Map<String, Strin
     }
 
     /** Returns true if this host has run a drill, whose datastore and files any restore may replace. */
-    public boolean hasDrill() throws IOException {
-        return Files.exists(dropIn()) && Files.readString(dropIn()).contains(DRILL);
+    public boolean hasDrill() {
+        try {
+            return Files.exists(dropIn()) && Files.readString(dropIn()).contains(DRILL);
+        } catch (IOException e) {
+            throw new OperatorError("cannot read %s: %s".formatted(dropIn(), e.getMessage()), e);
+        }
     }
 
     /** @throws OperatorError if a server of the backup's cluster responds */

@@ -115,7 +115,7 @@ public record BackupHistory(List<BackupManifest> all, BackupWriter writer, List<
         return isAlone(now) ? all : own();
     }
 
-    /** Returns the losses whose last copy still exists, newest first. */
+    /** Returns the unconfirmed losses whose last copy still exists, newest first. */
     public List<DataLoss> losses() {
         List<BackupManifest> line = line();
         int recorded =
@@ -131,8 +131,7 @@ public record BackupHistory(List<BackupManifest> all, BackupWriter writer, List<
         }
         Set<String> names = all.stream().map(BackupManifest::name).collect(Collectors.toSet());
         return losses.stream()
-                .filter(loss -> names.contains(loss.backup()))
-                .map(loss -> confirmed.contains(loss.id()) ? loss.closed() : loss)
+                .filter(loss -> names.contains(loss.backup()) && !confirmed.contains(loss.id()))
                 .toList();
     }
 
@@ -140,9 +139,7 @@ public record BackupHistory(List<BackupManifest> all, BackupWriter writer, List<
     public List<BackupManifest> expired(BackupRetention retention, Collection<String> needed, Instant now) {
         return retention.expired(
                 managed(now),
-                Stream.concat(
-                                needed.stream(),
-                                losses().stream().filter(DataLoss::isOpen).map(DataLoss::backup))
+                Stream.concat(needed.stream(), losses().stream().map(DataLoss::backup))
                         .toList());
     }
 
@@ -156,8 +153,7 @@ public record BackupHistory(List<BackupManifest> all, BackupWriter writer, List<
         List<BackupManifest> line = line();
         return Stream.concat(
                         losses().stream()
-                                .filter(loss -> loss.isOpen()
-                                        && loss.claim().equals(claim)
+                                .filter(loss -> loss.claim().equals(claim)
                                         && !loss.backup().equals(selected.name()))
                                 .map(DataLoss::describe),
                         all.stream()

@@ -1,13 +1,12 @@
 package io.kvorum.backups.repository;
 
 /**
- * A volume whose data the later backups lack. While the loss is open, its last copy is exempt from the retention. It is part of the manifest's format.
+ * A volume whose data the later backups lack. Until the data is back or the operator confirms the loss, its last copy is exempt from the retention. It is part of the manifest's format.
  *
  * @param origin see {@link io.kvorum.backups.node.LocalVolume#origin}
  * @param backup has the last copy
- * @param isOpen false once the data is back, or the operator has confirmed the loss
  */
-public record DataLoss(Kind kind, String claim, String origin, String backup, long bytes, boolean isOpen) {
+public record DataLoss(Kind kind, String claim, String origin, String backup, long bytes) {
     /** How the data was lost. */
     public enum Kind {
         SHRANK,
@@ -17,10 +16,6 @@ public record DataLoss(Kind kind, String claim, String origin, String backup, lo
 
     public String id() {
         return origin + "@" + backup;
-    }
-
-    DataLoss closed() {
-        return new DataLoss(kind, claim, origin, backup, bytes, false);
     }
 
     public String describe() {

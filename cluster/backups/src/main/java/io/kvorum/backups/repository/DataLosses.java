@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /** Finds the volumes whose data a new backup lacks. Pure. */
 final class DataLosses {
@@ -33,8 +33,7 @@ final class DataLosses {
             }
         }
         all.removeIf(found -> known.stream().anyMatch(old -> old.id().equals(found.id())));
-        known.stream().map(loss -> updated(loss, backup)).forEach(all::add);
-        all.removeIf(loss -> !loss.isOpen());
+        known.forEach(loss -> updated(loss, backup).ifPresent(all::add));
         Map<String, Integer> counts = new HashMap<>();
         return all.stream()
                 .filter(loss -> counts.merge(loss.claim().split("/", 2)[0], 1, Integer::sum) <= MAX_PER_NAMESPACE)
@@ -47,8 +46,8 @@ final class DataLosses {
         String origin = copy.source().origin();
         Optional<SavedVolume> same = backup.volume(before.name());
         Optional<SavedVolume> ofClaim = backup.volumeOf(before.claim());
-        BiFunction<DataLoss.Kind, Boolean, Optional<DataLoss>> loss = (kind, isOpen) -> Optional.of(new DataLoss(
-                kind, before.claim(), origin, last.name(), copy.result().bytes(), isOpen));
+        Function<DataLoss.Kind, Optional<DataLoss>> loss = kind -> Optional.of(new DataLoss(
+                kind, before.claim(), origin, last.name(), copy.result().bytes()));
         if (same.filter(volume -> !volume.source().origin().equals(origin)).isPresent()) {
             return Optional.empty(); // A restore has replaced it on request.
         }
@@ -57,30 +56,32 @@ final class DataLosses {
         if (wasInUse
                 && ofClaim.filter(volume -> !volume.source().origin().equals(origin))
                         .isPresent()) {
-            return loss.apply(DataLoss.Kind.REPLACED, true);
+            return loss.apply(DataLoss.Kind.REPLACED);
         }
         Optional<SavedVolume> now = same.or(() -> backup.volumes().stream()
                 .filter(volume -> volume.source().origin().equals(origin))
                 .findFirst());
         if (now.isEmpty()) {
-            return loss.apply(DataLoss.Kind.VANISHED, wasInUse);
+            return wasInUse ? loss.apply(DataLoss.Kind.VANISHED) : Optional.empty();
         }
         return now.get().hasData()
                         && hasShrunk(copy.result().bytes(), now.get().result().bytes())
-                ? loss.apply(DataLoss.Kind.SHRANK, true)
+                ? loss.apply(DataLoss.Kind.SHRANK)
                 : Optional.empty();
     }
 
-    private static DataLoss updated(DataLoss loss, BackupManifest backup) {
+    /** Returns empty if the data is back. */
+    private static Optional<DataLoss> updated(DataLoss loss, BackupManifest backup) {
         Optional<SavedVolume> now = backup.volumeOf(loss.claim());
         boolean isBack = now.filter(volume -> volume.hasData()
                         && volume.source().origin().equals(loss.origin())
                         && !hasShrunk(loss.bytes(), volume.result().bytes()))
                 .isPresent();
-        DataLoss.Kind kind = loss.kind() == DataLoss.Kind.VANISHED && now.isPresent() && !isBack
-                ? DataLoss.Kind.REPLACED
-                : loss.kind();
-        return new DataLoss(kind, loss.claim(), loss.origin(), loss.backup(), loss.bytes(), loss.isOpen() && !isBack);
+        DataLoss.Kind kind =
+                loss.kind() == DataLoss.Kind.VANISHED && now.isPresent() ? DataLoss.Kind.REPLACED : loss.kind();
+        return isBack
+                ? Optional.empty()
+                : Optional.of(new DataLoss(kind, loss.claim(), loss.origin(), loss.backup(), loss.bytes()));
     }
 
     private static boolean hasShrunk(long before, long now) {

@@ -3,7 +3,6 @@ package io.kvorum.backups.restore;
 import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.BackupRetention;
-import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.repository.SavedVolume;
 import io.kvorum.backups.state.SharedRecord;
 import io.kvorum.backups.state.WriterRecord;
@@ -77,8 +76,7 @@ public record SitePlan(
                                 from -> plan.add(target, from, volume, order), () -> plan.missing.add(volume.claim()));
             }
         }
-        history.losses().stream()
-                .filter(DataLoss::isOpen)
+        history.losses()
                 .forEach(loss -> plan.notes.add(
                         "note: %s; to get that copy, restore it afterwards with --claim".formatted(loss.describe())));
         backup.unsaved()

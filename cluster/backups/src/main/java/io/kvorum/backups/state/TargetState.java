@@ -105,10 +105,7 @@ public record TargetState(
                         .map(rival -> "%s, from %s"
                                 .formatted(rival.name(), rival.writer().describe()))
                         .orElse(""),
-                history.losses().stream()
-                        .filter(DataLoss::isOpen)
-                        .limit(MAX_LOSSES)
-                        .toList());
+                history.losses().stream().limit(MAX_LOSSES).toList());
     }
 
     /** Stops reporting the losses of a claim that was restored. The next backup decides again. */
