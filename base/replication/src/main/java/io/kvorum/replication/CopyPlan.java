@@ -91,7 +91,7 @@ public record CopyPlan(VolumeRecord record, VolumeSpec spec, Copy self, Set<Fact
                     || record.owner().node().equals(spec.placement().lostNode())) {
                 // A link that returns would unfreeze the previous owner.
                 return device.link() == Link.STANDALONE
-                        ? CopyStep.of(Transition.TAKE_OVER)
+                        ? new CopyStep(Transition.TAKE_OVER, Action.PROMOTE_ALONE)
                         : new CopyStep(Transition.CONFIRM, Action.DISCONNECT);
             }
         }

@@ -56,7 +56,8 @@ class CopyPlanTest {
 
         assertThat(List.of(Copy.State.CURRENT, Copy.State.JOINING))
                 .allMatch(state -> withRevoked("a", state, 1, connected).action() == CopyStep.Action.DISCONNECT);
-        assertThat(withRevoked("a", Copy.State.CURRENT, 1, alone)).isEqualTo(CopyStep.of(Transition.TAKE_OVER));
+        assertThat(withRevoked("a", Copy.State.CURRENT, 1, alone))
+                .isEqualTo(new CopyStep(Transition.TAKE_OVER, CopyStep.Action.PROMOTE_ALONE));
         assertThat(withRevoked("a", Copy.State.JOINING, 1, alone)).isEqualTo(CopyStep.WAIT);
     }
 

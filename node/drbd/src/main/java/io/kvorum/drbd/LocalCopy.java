@@ -85,6 +85,9 @@ final class LocalCopy {
         Optional<DeviceStatus> status = device.status();
         recovery.observe(status.orElse(null));
         checkIsolation(status.map(DeviceStatus::state));
+        // The owner's time also runs while the next request waits for a leader election.
+        var _ = disconnected.hasHeld(
+                status.filter(now -> !now.state().isConnected()).isPresent(), OWNER_TIMEOUT);
     }
 
     /** Stops the pods of a volume that has been frozen for too long, and lets them start when the link returns. */
