@@ -248,15 +248,15 @@ class BackupFaultsTest {
     @Test
     @Order(8)
     void aFalseIndexFileOfALaterBackupLeavesAnEarlierOneRestorable() {
+        JsonNode saved = site.json(TO_USB);
         String repository = USB + "/"
-                + BackupSite.volume(site.json(TO_USB), "till-data")
-                        .path("repository")
-                        .asString();
+                + BackupSite.volume(saved, "till-data").path("repository").asString();
         String id = "f".repeat(64);
         String files = "%1$s/index/%2$s %1$s/uploads/%3$016x%2$.48s".formatted(repository, id, 1000);
         site.on("h2", "mkdir -p %s/uploads; echo false | tee %s".formatted(repository, files));
 
-        site.run("k3s backup restore --claim default/till-data --replace --backup-target " + USB);
+        site.run("k3s backup restore %s --claim default/till-data --replace --backup-target %s"
+                .formatted(saved.at("/backups/0/name").asString(), USB));
 
         site.on("h2", "rm " + files);
         site.awaitOutput("kubectl exec till -- cat /data/sale", "first");
@@ -265,7 +265,7 @@ class BackupFaultsTest {
     @Test
     @Order(9)
     void pruningFreesSpace() {
-        site.run("k3s backup prune --retention 1 --backup-target " + USB);
+        site.run("k3s backup confirm-loss default/till-data; k3s backup prune --retention 1 --backup-target " + USB);
 
         assertThat(site.run("k3s backup list --backup-target " + USB + " | grep -c ^on-demand"))
                 .isEqualTo("1");
