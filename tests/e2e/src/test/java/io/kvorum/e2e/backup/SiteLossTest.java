@@ -86,10 +86,14 @@ class SiteLossTest {
                     "run %d: %s and %s transactions, frozen for %s ms%n",
                     run, committed[1], sales, saved.findValues("freezeMillis"));
         }
+        // A restored cluster prunes only its own backups at first.
+        String pruned = site.json("k3s backup save").at("/backups/0/name").asString();
         site.run("k3s backup save; k3s backup prune --retention 1; k3s backup verify");
+        JsonNode kept = site.json("k3s backup list").path("backups");
+        assertThat(kept.findValuesAsString("name")).doesNotContain(pruned);
         assertThat(site.run("%s RESTIC_PASSWORD=shop k3s restic --no-cache -r s3:http://%s/site/shop/cluster snapshots"
                         .formatted(S3Server.CREDENTIALS, s3.endpoint())))
-                .contains("\n1 snapshots");
+                .contains("\n" + kept.size() + " snapshots");
     }
 
     private void startHosts(int run, S3Server s3) throws IOException {
