@@ -88,6 +88,8 @@ public final class NodeRuntime implements AutoCloseable {
     /** False for an external runtime other than containerd. */
     private volatile boolean canImport = true;
 
+    private volatile boolean stopsOnClose;
+
     /**
      * The settings of the container runtime.
      *
@@ -173,7 +175,7 @@ public final class NodeRuntime implements AutoCloseable {
         return runtime;
     }
 
-    /** Waits for the image import, then restarts containerd with other network settings. */
+    /** Waits for the image import, then replaces containerd with one that has other network settings. */
     public NodeRuntime restartedIn(RuntimeNetwork network) throws InterruptedException {
         imported.await();
         close();
@@ -196,6 +198,7 @@ public final class NodeRuntime implements AutoCloseable {
             ExternalRuntime.leavePrevious(endpoints, plan.paths());
             prepareSystemd();
             if (isExternal()) {
+                containerd.stop();
                 ExternalRuntime.prepare(endpoints, settings, plan.programs());
             } else {
                 if (!containerd.hasData()) {
@@ -423,7 +426,16 @@ public final class NodeRuntime implements AutoCloseable {
         return archives;
     }
 
-    /** Stops containerd; containers keep running. */
+    Optional<Path> launcher() {
+        return plan.programs().launcher();
+    }
+
+    /** Makes {@link #close} end containerd, because the host shuts down. */
+    void stopOnClose() {
+        stopsOnClose = true;
+    }
+
+    /** Leaves containerd and the containers running. */
     @Override
     public void close() {
         importTask.cancel();
@@ -435,6 +447,10 @@ public final class NodeRuntime implements AutoCloseable {
         }
         imported.countDown();
         cri.close();
-        containerd.close();
+        if (stopsOnClose) {
+            containerd.stop();
+        } else {
+            containerd.close();
+        }
     }
 }

@@ -21,20 +21,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Supervises containerd: starts it in a separate session, adopts one that a previous run left running, and restarts it when it exits.
- * One owner starts and closes it; {@link #isUp} is thread-safe.
+ * Closing leaves it running, because containers block when nothing reads their output. One owner starts and closes it; {@link #isUp} is thread-safe.
  */
 public final class Containerd implements AutoCloseable {
     private static final String OWN_VARIABLE = "CONTAINERD_";
     private static final Logger LOG = LoggerFactory.getLogger(Containerd.class);
     private static final Duration START_WAIT = Duration.ofSeconds(10);
-    private static final Duration STOP_DEADLINE = Duration.ofSeconds(10);
+
     private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(30);
     private static final Duration LOG_CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final long LARGEST_LOG_BYTES = 20L << 20;
@@ -44,7 +43,7 @@ public final class Containerd implements AutoCloseable {
     private final NodePrograms programs;
     private final ContainerdTemplate template;
     private final RuntimeNetwork network;
-    private final Path pidFile;
+    private final ContainerdProcess record;
     /** Exists from the first start after a boot until {@link #markBootHandled}, also across restarts. */
     private final Path bootMarker;
 
@@ -84,7 +83,7 @@ public final class Containerd implements AutoCloseable {
         this.bootMarker = settings.paths().containerdRun().resolve("first-since-boot");
         this.settings = settings;
         this.programs = programs;
-        this.pidFile = settings.paths().containerdRun().resolve("containerd.pid");
+        this.record = new ContainerdProcess(settings);
     }
 
     /**
@@ -96,14 +95,14 @@ public final class Containerd implements AutoCloseable {
     public void start() {
         prepareRunDirectory();
         cleanUpNetworkRecords();
-        boolean unchanged = writeConfiguration();
-        Optional<ProcessHandle> previous = findPrevious();
-        if (previous.filter(this::isSelectedProgram).isPresent() && unchanged && answers()) {
+        writeConfiguration();
+        Optional<ProcessHandle> previous = record.find();
+        if (previous.filter(this::isCurrent).isPresent() && answers()) {
             process = previous;
             LOG.atInfo().addKeyValue("pid", previous.get().pid()).log("adopted the running containerd");
             markResponding();
         } else {
-            previous.ifPresent(Containerd::terminate);
+            previous.ifPresent(record::terminate);
             launch();
             awaitAnswer();
         }
@@ -111,16 +110,11 @@ public final class Containerd implements AutoCloseable {
         logRotation.start();
     }
 
-    /**
-     * Returns true if the running containerd is the selected binary. It is a different binary after an upgrade or a change of
-     * --prefer-bundled-bin.
-     */
-    private boolean isSelectedProgram(ProcessHandle running) {
+    /** Returns false after a change of containerd's binary, configuration or environment. */
+    private boolean isCurrent(ProcessHandle running) {
         try {
-            return Files.isSameFile(
-                    Path.of("/proc/" + running.pid() + "/exe"),
-                    settings.programs().containerd());
-        } catch (IOException gone) {
+            return record.isCurrent(running, record.fingerprint(command()));
+        } catch (IOException unknown) {
             return false;
         }
     }
@@ -185,8 +179,7 @@ public final class Containerd implements AutoCloseable {
         return process.map(ProcessHandle::isAlive).orElse(false);
     }
 
-    /** Writes config.toml. Returns true if it is unchanged, so that a running containerd need not be restarted. */
-    private boolean writeConfiguration() {
+    private void writeConfiguration() {
         Path file = settings.paths().containerdConfig();
         try {
             for (Path directory : List.of(
@@ -208,14 +201,13 @@ public final class Containerd implements AutoCloseable {
             AlternativeRuntimes.require(settings.defaults().runtime(), wanted);
             SnapshotterTrial.require(
                     settings.defaults(), wanted, settings.paths().containerdRoot());
-            boolean unchanged = textOf(file).equals(wanted);
-            if (!unchanged) {
+            if (!textOf(file).equals(wanted)) {
                 AtomicFile.write(file, wanted, "rw-------"); // may contain registry credentials
             }
             if (FileDamage.isDamagedCopy(FileDamage.read(settings.paths().crictlConfig()), crictlConfig())) {
                 AtomicFile.write(settings.paths().crictlConfig(), crictlConfig(), "rw-r--r--");
             }
-            return unchanged;
+
         } catch (IOException | UncheckedIOException failure) {
             throw new ContainerdUnavailable(
                     "failed to write the containerd configuration %s: %s".formatted(file, failure.getMessage()),
@@ -244,19 +236,6 @@ public final class Containerd implements AutoCloseable {
         return "runtime-endpoint: unix://%s%n".formatted(settings.paths().containerdSocket());
     }
 
-    /** Finds the containerd process of a previous run. Checks the command line too, because the PID may have been reused. */
-    private Optional<ProcessHandle> findPrevious() {
-        try {
-            long pid = Long.parseLong(Files.readString(pidFile).strip());
-            String words = Files.readString(Path.of("/proc/" + pid + "/cmdline"));
-            return words.contains(settings.paths().containerdConfig().toString())
-                    ? ProcessHandle.of(pid)
-                    : Optional.empty();
-        } catch (IOException | NumberFormatException none) {
-            return Optional.empty();
-        }
-    }
-
     private void repairData() {
         try {
             data.repair(new OrphanedContainers(settings, CNI_RECORDS)::remove);
@@ -268,9 +247,7 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
-    private void launch() {
-        hasResponded = false;
-        repairData();
+    private ProcessBuilder command() {
         Path log = settings.paths().containerdLog();
         ProcessBuilder builder = new ProcessBuilder(
                         "setsid",
@@ -286,13 +263,21 @@ public final class Containerd implements AutoCloseable {
         builder.environment().remove("NOTIFY_SOCKET");
         builder.environment()
                 .merge("PATH", settings.paths().programs().toString(), (rest, first) -> first + ":" + rest);
+        return builder;
+    }
+
+    private void launch() {
+        hasResponded = false;
+        repairData();
         try {
+            ProcessBuilder builder = command();
+            String fingerprint = record.fingerprint(builder);
             Process started = builder.start();
             process = Optional.of(started.toHandle());
-            Files.writeString(pidFile, Long.toString(started.pid()));
+            record.save(started.pid(), fingerprint);
             LOG.atInfo()
                     .addKeyValue("pid", started.pid())
-                    .addKeyValue("log", log)
+                    .addKeyValue("log", settings.paths().containerdLog())
                     .log("started containerd");
         } catch (IOException failure) {
             throw new ContainerdUnavailable("failed to start containerd: " + failure.getMessage(), failure);
@@ -374,23 +359,15 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
-    private static void terminate(ProcessHandle handle) {
-        handle.destroy();
-        try {
-            handle.onExit().get(STOP_DEADLINE.toSeconds(), TimeUnit.SECONDS);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException stuck) {
-            handle.destroyForcibly();
-        }
+    /** Ends containerd, also one of a previous start. Shims and containers keep running. */
+    public void stop() {
+        close();
+        record.find().ifPresent(record::terminate);
     }
 
-    /** Stops containerd; shims and containers keep running. */
     @Override
     public void close() {
         logRotation.cancel();
         supervisor.close();
-        process.ifPresent(Containerd::terminate);
-        process = Optional.empty();
     }
 }

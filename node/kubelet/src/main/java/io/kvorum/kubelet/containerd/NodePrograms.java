@@ -122,6 +122,11 @@ public final class NodePrograms {
         }
     }
 
+    /** Returns the distribution's launcher; empty if the programs are not part of a distribution. */
+    public Optional<Path> launcher() {
+        return Optional.of(bundle.resolveSibling("bin/kvorum")).filter(Files::isExecutable);
+    }
+
     public boolean isBundled(Path program) {
         return program.startsWith(bundle);
     }
