@@ -94,6 +94,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
     private final PriorityAndFairness fairness;
     private final RequestTimeout timeLimit;
     private final LongRunningRequests longRequests = new LongRunningRequests();
+    private final LongRunningRequests remoteWatches = new LongRunningRequests();
     private final RequestPipeline pipeline;
     private volatile LocalPodStatuses localPods = LocalPodStatuses.NONE;
     private volatile boolean isClosed;
@@ -142,7 +143,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
                 parts.clock(),
                 families);
         this.timeLimit = new RequestTimeout(config.limits().requestTimeout());
-        this.pipeline = new RequestPipeline(stages(objects), longRequests, parts.chance());
+        this.pipeline = new RequestPipeline(stages(objects), longRequests, remoteWatches, parts.chance());
         config.version().register(families);
         ProcessMetrics.register(families);
         TaskMetrics.register(families, parts.tasks());
@@ -356,6 +357,16 @@ public final class ApiServer implements Endpoint, AutoCloseable {
         pipeline.handle(exchange);
     }
 
+    /** Writes the endpoints of the Service {@code kubernetes} now. */
+    public void updateEndpoints() {
+        bootstrap.ensureEndpoints();
+    }
+
+    /** Ends the present and future watches of network clients without an error, so that they resume at another server. */
+    public void endRemoteWatches() {
+        remoteWatches.interruptAll();
+    }
+
     /** Cancels long-running requests; others run to completion. Close the listeners afterwards. */
     @Override
     public void close() {
@@ -371,6 +382,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
         aggregatedApis.close();
         services.close();
         longRequests.interruptAll();
+        endRemoteWatches();
         authenticator.close();
         authorizer.close();
     }

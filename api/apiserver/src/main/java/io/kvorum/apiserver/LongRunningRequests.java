@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Tracks the running watch, log and exec requests, so that shutdown can cancel them. Thread-safe. */
+/** Tracks running requests, such as watches, logs and exec, so that shutdown can cancel them. Thread-safe. */
 final class LongRunningRequests {
     /** The handler of a long-running request. */
     @FunctionalInterface
@@ -13,9 +13,13 @@ final class LongRunningRequests {
     }
 
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    private volatile boolean isEnding;
 
     void during(Work work) throws IOException {
         threads.add(Thread.currentThread());
+        if (isEnding) {
+            Thread.currentThread().interrupt();
+        }
         try {
             work.run();
         } finally {
@@ -23,7 +27,9 @@ final class LongRunningRequests {
         }
     }
 
+    /** Also cancels the requests that begin later. */
     void interruptAll() {
+        isEnding = true;
         threads.forEach(Thread::interrupt);
     }
 }

@@ -55,15 +55,21 @@ final class RequestPipeline implements Endpoint {
 
     private final Stages stages;
     private final LongRunningRequests longRequests;
+    private final LongRunningRequests remoteWatches;
 
     /** Audit IDs need to be unique but not secret, so they come from a generator that is cheaper than the injected one. */
     private final RandomGenerator ids;
 
     private final long idMask;
 
-    RequestPipeline(Stages stages, LongRunningRequests longRequests, RandomGenerator chance) {
+    RequestPipeline(
+            Stages stages,
+            LongRunningRequests longRequests,
+            LongRunningRequests remoteWatches,
+            RandomGenerator chance) {
         this.stages = stages;
         this.longRequests = longRequests;
+        this.remoteWatches = remoteWatches;
         this.ids = new Random(chance.nextLong());
         this.idMask = chance.nextLong();
     }
@@ -166,7 +172,10 @@ final class RequestPipeline implements Endpoint {
             Authorized authorized = authorize(authenticated, exchange);
             measurement.dispatched(authorized.notes());
             if (LongRunning.is(request)) {
-                longRequests.during(() -> dispatch(route, authorized, exchange, recorded));
+                boolean isRemoteWatch =
+                        request.verb().equals("watch") && exchange.connection().isPresent();
+                (isRemoteWatch ? remoteWatches : longRequests)
+                        .during(() -> dispatch(route, authorized, exchange, recorded));
             } else {
                 dispatch(route, authorized, exchange, recorded);
             }

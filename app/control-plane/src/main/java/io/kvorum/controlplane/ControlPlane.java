@@ -6,7 +6,6 @@ import io.kvorum.apiserver.metrics.MetricFamilies;
 import io.kvorum.apiserver.proxy.KubeletTunnels;
 import io.kvorum.controllers.manager.ControllersConfig;
 import io.kvorum.http.HttpsServer;
-import io.kvorum.membership.ApiServerAddresses;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.StoreOrigin;
@@ -47,6 +46,7 @@ public final class ControlPlane {
     private final InstantSource clock;
     private final PrometheusRegistry metrics = new PrometheusRegistry();
     private final LeaderMetrics leaderMetrics = new LeaderMetrics(metrics);
+    private BooleanSupplier withdrawal = () -> false;
 
     /**
      * @param parts collects the started components
@@ -108,13 +108,26 @@ public final class ControlPlane {
         var api = new ApiServerFactory(settings, apiSettings, certificates, tunnels, metrics, clock);
         Registry registry = parts.started("registry", api.registry(store, seal));
         registry.holdAllKinds();
-        ApiServerAddresses running =
-                parts.started("API server's lease", servers.announce(settings.advertisedAddress()));
+        var own = new OwnEndpoint(servers.announce(settings.advertisedAddress()), settings.advertisedAddress());
+        parts.started("API server's lease", own);
         Audit audit = parts.started("audit log", Audit.open(apiSettings.audit(), clock, metrics));
-        return parts.started(
+        ApiServer server = parts.started(
                 "API server",
                 api.apiServer(
-                        registry, store, audit, taskRegistry, running::all, servers::etcdAddresses, hasEarlierRelease));
+                        registry,
+                        store,
+                        audit,
+                        taskRegistry,
+                        own::allServers,
+                        servers::etcdAddresses,
+                        hasEarlierRelease));
+        withdrawal = () -> own.withdraw(server::updateEndpoints);
+        return server;
+    }
+
+    /** Removes this server from the Service {@code kubernetes}, unless it is the only one. Returns true if it has done so. */
+    public boolean withdrawEndpoint() {
+        return withdrawal.getAsBoolean();
     }
 
     /**

@@ -46,7 +46,7 @@ public final class HttpsServer implements AutoCloseable {
         return listener.closeConnections(filter);
     }
 
-    /** Stops accepting connections, so that new ones are refused immediately. Open connections continue. */
+    /** Stops accepting connections, so that new ones are refused immediately, and tells clients to send no further requests on theirs. */
     public void rejectNew() {
         listener.rejectNew();
     }

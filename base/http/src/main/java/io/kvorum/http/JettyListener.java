@@ -30,6 +30,7 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.component.Graceful;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.jspecify.annotations.Nullable;
@@ -100,13 +101,17 @@ final class JettyListener {
         return connections.abort(filter);
     }
 
+    /** Sends GOAWAY on HTTP/2 connections, and closes those of HTTP/1.1 after their next response. */
     void rejectNew() {
         closeConnectors();
+        connectors.forEach(connector -> {
+            var _ = Graceful.shutdown(connector);
+        });
     }
 
     boolean stop(Duration deadline) {
+        rejectNew();
         running.closeGate();
-        closeConnectors();
         boolean isQuiet = running.awaitNone(deadline);
         if (!isQuiet) {
             running.interruptAll();
@@ -163,6 +168,7 @@ final class JettyListener {
         connector.setHost(address.getHostString());
         connector.setPort(address.getPort());
         connector.setIdleTimeout(config.idleTimeout().toMillis());
+        connector.setShutdownIdleTimeout(config.idleTimeout().toMillis());
         connector.setAcceptQueueSize(4096);
         connector.addBean(new SslHandshakeListener() {
             @Override

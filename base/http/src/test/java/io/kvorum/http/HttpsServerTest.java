@@ -8,6 +8,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,6 +20,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -33,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -321,7 +324,37 @@ class HttpsServerTest {
     }
 
     @Test
-    void listenerThatStopsAcceptingStillServesOpenConnections() throws Exception {
+    void listenerThatStopsAcceptingSendsGoawayAtOnce() throws Exception {
+        HttpsServer closing = start(exchange -> exchange.respond(200, "text/plain", ascii("ok")));
+        try (SSLSocket socket = connect()) {
+            SSLParameters parameters = socket.getSSLParameters();
+            parameters.setApplicationProtocols(new String[] {"h2"});
+            socket.setSSLParameters(parameters);
+            socket.getOutputStream().write(ascii("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"));
+            int settings = 4;
+            int goaway = 7;
+            assertThat(frameType(socket)).isEqualTo(settings);
+
+            closing.rejectNew();
+
+            assertThat(IntStream.range(0, 3).map(_ -> frameType(socket)).anyMatch(type -> type == goaway))
+                    .isTrue();
+        }
+    }
+
+    private static int frameType(SSLSocket socket) {
+        try {
+            int lengthAndType =
+                    ByteBuffer.wrap(socket.getInputStream().readNBytes(9)).getInt();
+            socket.getInputStream().skipNBytes(lengthAndType >>> 8);
+            return lengthAndType & 0xff;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void listenerThatStopsAcceptingClosesAConnectionAfterItsNextResponse() throws Exception {
         HttpsServer closing = start(exchange -> exchange.respond(200, "text/plain", ascii("ok")));
         int port = port();
         try (SSLSocket inside = connect()) {
@@ -339,6 +372,7 @@ class HttpsServerTest {
                     .isInstanceOf(SocketException.class);
             assertThatThrownBy(() -> new Socket("127.0.0.1", port)).isInstanceOf(ConnectException.class);
             ask(inside);
+            assertThat(inside.getInputStream().read()).isEqualTo(-1);
         }
         assertThat(closing.stop(Duration.ofSeconds(5))).isTrue();
     }

@@ -51,7 +51,7 @@ public final class Bootstrap implements AutoCloseable {
             .expecting(ApiException.class)
             .build(this::create);
     private final BackgroundTask reconcileTask;
-    private boolean isComplete;
+    private volatile boolean isComplete;
 
     public Bootstrap(Registry registry, ClusterIdentity identity, InstantSource clock) {
         this(registry, identity, clock, UPKEEP_EVERY);
@@ -140,7 +140,8 @@ public final class Bootstrap implements AutoCloseable {
                 .forEach(this::createUnlessThere);
     }
 
-    private void ensureEndpoints() {
+    /** Also runs every ten seconds. */
+    public void ensureEndpoints() {
         List<String> addresses = StoreFailures.translated(identity.serverAddresses()).stream()
                 .sorted()
                 .distinct()
