@@ -26,6 +26,17 @@ processes() {
   done
 }
 
+# The watchdog would start the standby again.
+for pattern in '* kvorum-watchdog *' '*.StandbyMain /run/k3s/standby*'; do
+  for pid in $(processes "$pattern"); do
+    kill -9 "$pid" 2>/dev/null
+  done
+done
+# Other servers take a virtual IP only when this host no longer has it.
+sed -n 's/^virtual-ips //p' /run/k3s/standby/state 2>/dev/null | tr ' ' '\n' | while read -r address; do
+  ip -o address show to "$address" | while read -r _ device _ cidr _; do ip address delete "$cidr" dev "$device"; done
+done
+
 # Stop containers first: killing a shim would orphan its containers.
 with_descendants() {
   for process in "$@"; do

@@ -116,6 +116,7 @@ final class Server implements AutoCloseable {
     private final NodeMonitor monitor;
     private final BootCheck boot;
     private volatile @Nullable VirtualIps virtualIps;
+    private final TrafficHandover handover = new TrafficHandover();
     private Runnable rejectNewConnections = () -> {};
 
     /**
@@ -336,9 +337,15 @@ final class Server implements AutoCloseable {
         routed.addAll(backups.all());
         Supervisor supervisor = new SupervisorFactory(config, certificates, clock)
                 .of(token::password, api, certificateManager, revocations.names(), tunnels, routed);
+        serveMetrics(certificates, api);
         HttpsServer https = listen(
                 certificates, certificateManager.servingKeys(), revocations.guard(supervisor.auditedBy(api::audited)));
         revocations.enforceOn(https);
+        rejectNewConnections = () -> {
+            https.rejectNew();
+            api.endRemoteWatches();
+        };
+        handover.addEndpoint(() -> store.store().leaderlessSince().isEmpty() && plane.withdrawEndpoint());
         plane.exportMetricsOf(https);
         if (tunnels != null) {
             parts.started("node tunnels", tunnels);
@@ -429,7 +436,6 @@ final class Server implements AutoCloseable {
         if (config.roles().servesApi()) {
             startAddons(certificates, serving);
         }
-        serveMetrics(certificates, serving.api());
     }
 
     private void reportOutages(ServerCertificates certificates, Serving serving, Duration hostSilence) {
@@ -449,12 +455,14 @@ final class Server implements AutoCloseable {
             started = parts.started("virtual IPs", new VirtualIps(config, store.store(), certificates, serving));
             monitor.watch(started::problems);
             virtualIps = started;
+            handover.add(started);
         }
         @Nullable Kubelet kubelet = null;
         if (node != null) {
             Consumer<Node> instance = confirmNode(certificates, serving);
             name.claim(this::rejectStopped);
             kubelet = node.startKubelet(certificates, serving, certificates.live(name.kubeletIdentity()));
+            handover.add(kubelet);
             kubelet.onOwnNode(instance);
             boot.follow(kubelet::hasStartingPods);
             KubeletStartup.addChecks(monitor, kubelet, config.dataDir(), config.node());
@@ -567,7 +575,7 @@ final class Server implements AutoCloseable {
         return store;
     }
 
-    /** Frees the API port. In-flight requests continue. */
+    /** Frees the API port, tells clients to reconnect, and ends their watches. Other in-flight requests continue. */
     void rejectNewConnections() {
         rejectNewConnections.run();
     }
@@ -577,12 +585,12 @@ final class Server implements AutoCloseable {
         parts.close();
     }
 
-    /** Stops the server. First moves the virtual IPs and rejects new connections, so that clients fail over. In-flight requests may finish. */
+    /** Stops the server. First moves the traffic and rejects new connections, so that clients fail over. In-flight requests may finish. */
     @Override
     public void close() {
         // Components wait for their threads to exit, which an interrupt would prevent.
         boolean wasInterrupted = Thread.interrupted();
-        Optional.ofNullable(virtualIps).ifPresent(VirtualIps::handOver);
+        handover.run();
         rejectNewConnections();
         temporaryListener.close();
         stopComponents();

@@ -8,6 +8,7 @@ import io.kvorum.model.Revision;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.network.virtualip.Readiness;
+import io.kvorum.network.virtualip.StandbyAddresses;
 import io.kvorum.network.virtualip.VirtualAddresses;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.server.config.ServerConfig;
@@ -19,6 +20,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -35,6 +37,7 @@ final class VirtualIps implements AutoCloseable {
     private final List<InetAddress> ofApi;
     private final Supplier<List<InetAddress>> ofServices;
     private final NodeAddresses ofNodes;
+    private final VirtualAddresses.Cluster cluster;
     private final VirtualAddresses addresses;
     private volatile List<InetAddress> usable = List.of();
     private volatile @Nullable Kubelet kubelet;
@@ -56,15 +59,16 @@ final class VirtualIps implements AutoCloseable {
         ofNodes = new NodeAddresses(informers, this::update);
         store.onLeadership(fence -> isLeader = fence != null);
         informers.start(NO_WAITING);
+        cluster = new VirtualAddresses.Cluster(
+                certificates.serverCaPem().strip().hashCode(),
+                () -> store.status().revision().value() % Revision.RESTORE_JUMP);
         addresses = parts.started(
                 "virtual IPs",
                 new VirtualAddresses(
-                        config.node().address(),
-                        new VirtualAddresses.Cluster(
-                                certificates.serverCaPem().strip().hashCode(),
-                                () -> store.status().revision().value() % Revision.RESTORE_JUMP),
+                        new VirtualAddresses.Host(
+                                config.node().address(), config.runsAgent(), this::mayInherit, this::readiness),
+                        cluster,
                         this::wanted,
-                        this::readiness,
                         new NodeWarnings(serving.events(), config.node().name()).withReason("VirtualIPConflict")));
     }
 
@@ -76,6 +80,7 @@ final class VirtualIps implements AutoCloseable {
 
     void followProxyOf(Kubelet started) {
         kubelet = started;
+        started.standby().add(state -> StandbyAddresses.save(config.node().address(), cluster, usable, state));
     }
 
     /** Returns true for each address that this server holds, and false for the others. */
@@ -96,9 +101,22 @@ final class VirtualIps implements AutoCloseable {
         addresses.close();
     }
 
+    /** Leaves the addresses to the standby. */
+    void leave() {
+        addresses.leave();
+    }
+
+    private boolean mayInherit() {
+        Kubelet current = kubelet;
+        return current == null
+                ? !config.runsAgent()
+                : current.isProxyServing() && !current.standby().isRunning();
+    }
+
     private synchronized void update() {
         usable = ofNodes.without(
                 Stream.concat(ofApi.stream(), ofServices.get().stream()).toList());
+        Optional.ofNullable(kubelet).ifPresent(current -> current.standby().changed());
     }
 
     /** A Service's address is useless without proxy rules. */

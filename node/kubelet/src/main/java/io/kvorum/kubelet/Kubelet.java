@@ -20,6 +20,7 @@ import io.kvorum.kubelet.volume.LocalPathDirectories;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.TaskRegistry;
+import io.kvorum.network.standby.Standby;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -219,10 +220,30 @@ public final class Kubelet implements AutoCloseable {
         return context.config().limits().shutdown();
     }
 
-    /** Reports the node as not Ready and stops its pods, because the host shuts down. Call it before {@link #close}. */
+    public Standby standby() {
+        return network.standby();
+    }
+
+    /**
+     * Starts the standby, because the process stops while the host keeps running. Returns true once it serves. {@link #close} calls it too.
+     */
+    public boolean handOver() {
+        registration.renewLease(); // The pods then stay in their Services for a whole grace period.
+        return network.standby().handOver();
+    }
+
+    /**
+     * Moves traffic away and stops the pods, unless graceful node shutdown is disabled, because the host shuts down. Call it before
+     * {@link #close}.
+     */
     public void shutDown() throws InterruptedException {
-        registration.reportShutdown();
-        podRuntime.shutDown(shutdownSettings());
+        network.standby().cancel();
+        context.runtime().stopOnClose();
+        if (shutdownSettings().isEnabled()) {
+            registration.reportShutdown();
+            network.moveTrafficAway();
+            podRuntime.shutDown(shutdownSettings());
+        }
     }
 
     private static String hostName() {
@@ -235,6 +256,7 @@ public final class Kubelet implements AutoCloseable {
 
     @Override
     public void close() {
+        handOver();
         parts.close();
     }
 }

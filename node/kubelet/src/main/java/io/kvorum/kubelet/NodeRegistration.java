@@ -63,6 +63,10 @@ final class NodeRegistration implements AutoCloseable {
         statusReporter.reportSoon();
     }
 
+    void renewLease() {
+        statusReporter.renewSoon();
+    }
+
     /** The search visits every pod's directory, so it runs at each check only on a node with attached volumes. */
     private List<String> volumesInUse() {
         boolean hasNoneAttached = cachedNode

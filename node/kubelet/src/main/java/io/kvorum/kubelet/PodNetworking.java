@@ -1,11 +1,13 @@
 package io.kvorum.kubelet;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.client.objects.PodState;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.meter.ProxyMeters;
 import io.kvorum.kubelet.server.metrics.ComponentMetrics;
@@ -31,6 +33,7 @@ import io.kvorum.network.proxy.DnsRedirect;
 import io.kvorum.network.proxy.ProxyConfig;
 import io.kvorum.network.proxy.ServiceProxy;
 import io.kvorum.network.proxy.TrafficGate;
+import io.kvorum.network.standby.Standby;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +63,7 @@ final class PodNetworking implements AutoCloseable {
     private final DnsScope dnsScope;
     private final ServiceProxy proxy;
     private final NetworkChecks checks;
+    private final Standby standby;
     private final StartupSequence startup;
     private final CountDownLatch configured = new CountDownLatch(1);
     private final CountDownLatch running = new CountDownLatch(1);
@@ -98,6 +102,7 @@ final class PodNetworking implements AutoCloseable {
                         dnsConfig(),
                         context.clock()));
 
+        this.standby = createStandby(context, dns);
         NetworkEvents events = parts.started("network events", new NetworkEvents("network-events", () -> {
             overlays.forEach(NodeOverlay::verify);
             bridge.verify();
@@ -117,11 +122,32 @@ final class PodNetworking implements AutoCloseable {
                 .then(this::startOverlays)
                 .then(events::start)
                 .then(() -> startDns(dns))
+                .then(standby::takeOver)
                 .then(proxy::start)
                 .then(() -> policies.ifPresent(NetworkPolicies::start))
                 .then(running::countDown)
                 .then(checks::start)
                 .then(this::serveProxyMetrics);
+    }
+
+    private Standby createStandby(KubeletContext context, ClusterDns dns) {
+        var created = new Standby(new Standby.Config(
+                config.paths().run().resolve("standby"),
+                context.runtime()
+                        .launcher()
+                        .map(launcher -> List.of(launcher.toString(), "node-standby"))
+                        .orElse(List.of()),
+                config.families(),
+                config.listener().port()));
+        created.add(state -> {
+            proxy.apiRoutes().save(state);
+            if (dnsScope.runsServer()) {
+                dns.save(state);
+            }
+        });
+        dns.onChange(created::changed); // This includes every change of the API's routes.
+        localPods.onChange(created::changed);
+        return created;
     }
 
     private NetworkPolicies createPolicies(KubeletContext context) {
@@ -201,6 +227,27 @@ final class PodNetworking implements AutoCloseable {
         return policies;
     }
 
+    Standby standby() {
+        return standby;
+    }
+
+    /** Returns true if the node is being drained, and the traffic of this deleted pod can move to another node. */
+    boolean hasTrafficToMove(Pod pod) {
+        return PodState.isDeleting(pod)
+                && nodes.find(ObjectKey.ofCluster(config.identity().name()))
+                        .filter(node -> Boolean.TRUE.equals(node.getSpec().getUnschedulable()))
+                        .isPresent()
+                && proxy.hasAlternativeTo(pod);
+    }
+
+    /** Returns when the other nodes have had the time to stop sending new connections to this node's pods. */
+    void moveTrafficAway() throws InterruptedException {
+        if (proxy.answeringNodes().containsValue(true)) {
+            gate.divert(config.listener().port(), config.identity().address());
+            Thread.sleep(TrafficGate.MOVE_TIME);
+        }
+    }
+
     NetworkChecks checks() {
         return checks;
     }
@@ -234,7 +281,7 @@ final class PodNetworking implements AutoCloseable {
     private void startDns(ClusterDns dns) throws InterruptedException {
         dnsScope.detectFallback(proxyClient);
         if (dnsScope.runsServer()) {
-            dns.start();
+            dns.start(standby.isRunning());
         }
     }
 

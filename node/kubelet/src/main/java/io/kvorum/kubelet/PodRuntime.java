@@ -295,6 +295,7 @@ final class PodRuntime implements AutoCloseable {
                 network.policies(),
                 network.addressRequests(),
                 network::hasBuiltInDns,
+                network::hasTrafficToMove,
                 cgroups,
                 new ApiPodEvents(context.events()),
                 probeResults,

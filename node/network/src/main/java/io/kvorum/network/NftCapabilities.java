@@ -15,14 +15,15 @@ public final class NftCapabilities {
             new Feature("NFT_NAT", "nat hook prerouting priority -100", "meta l4proto tcp dnat to 192.0.2.1:80"),
             new Feature("NFT_MASQ", SOURCE_NAT, "masquerade fully-random"),
             new Feature("NFT_CT", FILTER, "ct state established accept"),
+            new Feature("NF_CONNTRACK_MARK", FILTER, "ct mark set ct mark or 0x2000"),
             new Feature("NFT_FIB_IPV4", FILTER, "fib daddr type local accept"),
             new Feature("NFT_REJECT", FILTER, "meta l4proto tcp reject with tcp reset"),
             new Feature("NFT_NUMGEN", FILTER, "numgen random mod 2 vmap { 0 : accept, 1 : drop }"),
             new Feature("NFT_HASH", FILTER, "jhash ip saddr mod 2 seed 0x1 vmap { 0 : accept, 1 : drop }"),
             new Feature("NFT_LIMIT", FILTER, "limit rate 10/second accept"),
             new Feature("NFT_COUNTER", FILTER, "counter accept"));
-    /** Only the source-hash scheduler and the log of network policies use these. */
-    public static final List<String> OPTIONAL = List.of("NFT_HASH", "NFT_LIMIT");
+    /** Only the source-hash scheduler, the log of network policies and the standby use these. */
+    public static final List<String> OPTIONAL = List.of("NFT_HASH", "NFT_LIMIT", "NF_CONNTRACK_MARK");
 
     /** A kernel option, and a rule that needs it. */
     private record Feature(String option, String hook, String rule) {

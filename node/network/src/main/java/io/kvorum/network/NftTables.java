@@ -28,6 +28,13 @@ public final class NftTables {
                 : KEYWORD.matcher(script).replaceAll("ip6").replace("ipv4_addr", "ipv6_addr");
     }
 
+    /** @throws CommandFailed if nft cannot be run */
+    public static boolean hasChain(IpFamily family, String table, String chain) {
+        return Command.of(DEADLINE, "nft", "list", "chain", family.select("ip", "ip6"), table, chain)
+                .run()
+                .succeeded();
+    }
+
     /**
      * Returns true if the table was removed after it was loaded. A firewall reload often starts with {@code nft flush ruleset}, which
      * removes all tables.

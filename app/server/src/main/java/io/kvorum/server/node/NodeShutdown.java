@@ -36,21 +36,25 @@ public final class NodeShutdown implements AutoCloseable {
     @Override
     public void close() {
         ShutdownSettings settings = kubelet.shutdownSettings();
-        if (!settings.isEnabled() || !isHostShuttingDown()) {
+        if (!isHostShuttingDown()) {
             return;
         }
-        LOG.atInfo().log("the host is shutting down, stopping pods");
+        if (settings.isEnabled()) {
+            LOG.atInfo().log("the host is shutting down, stopping pods");
+        }
         SystemdNotifier.ofEnvironment().extendTimeout(settings.total().plus(MARGIN));
         try {
             kubelet.shutDown();
-            LOG.atInfo().log("all pods are stopped");
-            volumes.shutDown();
+            if (settings.isEnabled()) {
+                LOG.atInfo().log("all pods are stopped");
+                volumes.shutDown();
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static boolean isHostShuttingDown() {
+    public static boolean isHostShuttingDown() {
         try {
             if (Files.isDirectory(Path.of("/run/systemd/system"))) {
                 String state = Command.of(

@@ -357,6 +357,11 @@ public final class NodeStatusReporter implements AutoCloseable {
         statusTask.wake();
     }
 
+    /** Renews the Lease in the background. */
+    public void renewSoon() {
+        leaseTask.wake();
+    }
+
     @Override
     public void close() {
         lookupTask.close();

@@ -13,9 +13,12 @@ import io.kvorum.kubelet.pod.state.PodObservation;
 import io.kvorum.kubelet.probe.CheckOutcome;
 import io.kvorum.kubelet.probe.Checks;
 import io.kvorum.model.task.Threads;
+import io.kvorum.network.proxy.TrafficGate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -122,7 +125,7 @@ final class PodHooks {
                         .noneMatch(each -> each.id().equals(id) && each.mayRun()));
     }
 
-    /** Waits for the preStop hook within the grace period, and stops the container with the rest of that period. */
+    /** Waits for the preStop hook and, in a drain, for the traffic to move. Then stops the container with the rest of the grace period. */
     void stop(Pod pod, Action.StopContainer stop, Optional<Checks.Subject> subject) {
         ObservedContainer target = stop.container();
         String name = target.name();
@@ -131,8 +134,13 @@ final class PodHooks {
         Threads.start("stop-" + name, () -> {
             try {
                 Instant start = environment.clock().instant();
+                Duration move = environment.hasTrafficToMove().test(pod)
+                        ? Collections.min(
+                                List.of(TrafficGate.MOVE_TIME, stop.grace().dividedBy(2)))
+                        : Duration.ZERO;
+                Thread.sleep(move);
                 if (hook != null) {
-                    var _ = hook.join(stop.grace());
+                    var _ = hook.join(stop.grace().minus(move));
                 }
                 Duration left = stop.grace()
                         .minus(Duration.between(start, environment.clock().instant()));

@@ -1,6 +1,7 @@
 package io.kvorum.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.cri.CriClient;
 import io.kvorum.kubelet.cgroup.PodCgroups;
 import io.kvorum.kubelet.claims.DraManager;
@@ -19,12 +20,14 @@ import io.kvorum.network.policy.NetworkPolicies;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * The dependencies that all pod workers share.
  *
  * @param policies empty if network policies are not enforced
+ * @param hasTrafficToMove true for a pod that must keep serving until the nodes have removed its endpoint
  */
 public record PodWorkerContext(
         KubeletConfig config,
@@ -37,6 +40,7 @@ public record PodWorkerContext(
         Optional<NetworkPolicies> policies,
         AddressRequests addressRequests,
         BooleanSupplier hasBuiltInDns,
+        Predicate<Pod> hasTrafficToMove,
         PodCgroups cgroups,
         PodEvents events,
         ProbeResults probeResults,

@@ -101,6 +101,7 @@ class PodWorkerTest {
                 Optional.empty(),
                 new AddressRequests(directory.resolve("addresses"), new LocalPods(List.of(IpFamily.IPV4))),
                 () -> true,
+                _ -> false,
                 new CgroupFixture(directory.resolve("cgroup"), CgroupDriver.CGROUPFS).pods(IsolationSettings.DEFAULT),
                 new NoEvents(),
                 new ProbeResults(),

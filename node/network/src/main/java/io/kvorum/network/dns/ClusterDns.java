@@ -4,14 +4,13 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.IpFamily;
-import io.kvorum.model.IpNetwork;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.ActualEndpoints;
 import io.kvorum.network.IpBatch;
+import io.kvorum.network.StandbyState;
 import io.kvorum.network.kernel.NetworkDevice;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -21,13 +20,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.xbill.DNS.Name;
-import org.xbill.DNS.TextParseException;
 
 /**
  * This node's cluster DNS server. It listens on a node-local address, to which the service proxy redirects the cluster DNS address.
@@ -35,11 +29,14 @@ import org.xbill.DNS.TextParseException;
  */
 public final class ClusterDns implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterDns.class);
-    private static final Duration UPSTREAM_TIMEOUT = Duration.ofSeconds(2);
+    /** A node that may not read the custom names starts without them. */
+    private static final Duration CUSTOM_WAIT = Duration.ofSeconds(5);
+
     private static final Duration RETRY = Duration.ofSeconds(5);
 
     private final DnsConfig config;
     private final Forwarder forwarder;
+    private final InformerClusterView cluster;
     private final Responder responder;
     private final CustomDnsWatch custom;
     private final BackgroundTask task;
@@ -52,34 +49,12 @@ public final class ClusterDns implements AutoCloseable {
             KubernetesClient client,
             DnsConfig config,
             InstantSource clock) {
-        RandomGenerator random = new SecureRandom();
+        var factory = new ResponderFactory(config, clock);
         this.config = config;
-        List<IpNetwork> ranges =
-                config.ownRanges().stream().map(IpNetwork::parse).toList();
-        Predicate<InetAddress> own =
-                address -> ranges.stream().anyMatch(range -> range.contains(IpNetwork.of(address)));
-        InetAddress serviceAddress =
-                InetAddress.ofLiteral(config.serviceAddresses().getFirst());
-        Predicate<InetAddress> ourselves = Stream.concat(
-                        config.serviceAddresses().stream(),
-                        config.families().stream().map(DnsConfig::localAddress))
-                .map(InetAddress::ofLiteral)
-                .toList()::contains;
-        this.custom = new CustomDnsWatch(
-                client,
-                files -> new CustomDnsReader(
-                                files,
-                                ourselves,
-                                upstreams -> new Forwarder(() -> upstreams, UPSTREAM_TIMEOUT, clock, random))
-                        .read());
-        this.forwarder = new Forwarder(
-                new ResolvConf(config.resolvConf(), ourselves, clock)::servers, UPSTREAM_TIMEOUT, clock, random);
-        this.responder = new Responder(
-                new ClusterZone(
-                        new InformerClusterView(informers, endpoints), domain(config.domain()), serviceAddress, own),
-                forwarder,
-                custom,
-                random);
+        this.custom = new CustomDnsWatch(client, factory::readCustom);
+        this.forwarder = factory.forwarder();
+        this.cluster = new InformerClusterView(informers, endpoints);
+        this.responder = factory.create(cluster, custom);
         this.task = BackgroundTask.named("dns-start")
                 .after(NetworkDevice.CHECK_INTERVAL)
                 .backoff(Duration.ofSeconds(1), RETRY)
@@ -89,23 +64,32 @@ public final class ClusterDns implements AutoCloseable {
 
     /** Describes each part of the data of {@code coredns-custom} that the server would ignore. Sends no query. */
     public static List<String> unsupportedParts(Map<String, String> data) {
-        var unused = new Forwarder(List::of, UPSTREAM_TIMEOUT, InstantSource.fixed(Instant.EPOCH), new SecureRandom());
+        var unused = new Forwarder(
+                List::of, ResponderFactory.UPSTREAM_TIMEOUT, InstantSource.fixed(Instant.EPOCH), new SecureRandom());
         return new CustomDnsReader(new TreeMap<>(data), _ -> false, _ -> unused)
                 .read()
                 .problems();
     }
 
-    private static Name domain(String text) {
-        try {
-            return Name.fromString(text, Name.root);
-        } catch (TextParseException notAName) {
-            throw new IllegalArgumentException("the cluster domain is not a valid DNS name: " + text, notAName);
-        }
+    /** Calls the listener, which must not block, when an answer may have changed. Call it before the informers start. */
+    public void onChange(Runnable listener) {
+        cluster.onChange(listener);
+        custom.onChange(listener);
     }
 
-    /** Starts listening. If the port is in use, retries in the background. */
-    public void start() throws InterruptedException {
-        custom.start();
+    /** Adds everything that a {@link StandbyDns} needs to give the same answers. */
+    public void save(StandbyState state) {
+        StandbyDns.save(config, custom.files(), state);
+        cluster.save(state);
+    }
+
+    /**
+     * Starts listening. If the port is in use, retries in the background.
+     *
+     * @param hasStandby true if a standby answers meanwhile, so that this server first loads the custom names
+     */
+    public void start(boolean hasStandby) throws InterruptedException {
+        custom.start(hasStandby ? CUSTOM_WAIT : Duration.ZERO);
         try {
             listen();
         } catch (IOException failure) {
@@ -165,7 +149,7 @@ public final class ClusterDns implements AutoCloseable {
         task.cancel();
         custom.close();
         synchronized (this) {
-            servers.values().forEach(DnsServer::close);
+            DnsServer.drainAndClose(servers.values());
         }
     }
 }

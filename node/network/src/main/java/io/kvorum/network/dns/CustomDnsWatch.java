@@ -32,6 +32,7 @@ final class CustomDnsWatch implements Supplier<CustomDns>, AutoCloseable {
     private final Function<SortedMap<String, String>, CustomDns> reader;
     private final Map<String, SortedMap<String, String>> data = new HashMap<>();
     private volatile CustomDns current = CustomDns.NONE;
+    private volatile Runnable listener = () -> {};
 
     /** @param reader parses the ConfigMaps' data */
     CustomDnsWatch(KubernetesClient client, Function<SortedMap<String, String>, CustomDns> reader) {
@@ -65,12 +66,9 @@ final class CustomDnsWatch implements Supplier<CustomDns>, AutoCloseable {
         if (now.equals(data.put(name, now))) {
             return;
         }
-        SortedMap<String, String> all = new TreeMap<>();
-        for (SortedMap<String, String> each : data.values()) {
-            all.putAll(each);
-        }
-        CustomDns custom = reader.apply(all);
+        CustomDns custom = reader.apply(files());
         current = custom;
+        listener.run();
         LOG.atInfo()
                 .addKeyValue("configMap", name)
                 .addKeyValue("servers", custom.servers().size())
@@ -81,9 +79,20 @@ final class CustomDnsWatch implements Supplier<CustomDns>, AutoCloseable {
                         .log("ignoring an unsupported part of the cluster DNS configuration"));
     }
 
-    /** Does not block. */
-    void start() throws InterruptedException {
-        informers.start(Duration.ZERO);
+    /** Returns the data of both ConfigMaps. */
+    synchronized SortedMap<String, String> files() {
+        SortedMap<String, String> all = new TreeMap<>();
+        data.values().forEach(all::putAll);
+        return all;
+    }
+
+    void onChange(Runnable changed) {
+        listener = changed;
+    }
+
+    /** Waits at most this long for the ConfigMaps. */
+    void start(Duration wait) throws InterruptedException {
+        informers.start(wait);
     }
 
     @Override

@@ -23,6 +23,9 @@ public record DnsConfig(
     /** Leaves port 53 to the host. It is privileged, so that no user of the host can bind it while the node restarts. */
     public static final int LOCAL_PORT = 253;
 
+    /** The port of the standby, which answers while the node's process does not. */
+    public static final int STANDBY_PORT = 254;
+
     public DnsConfig {
         serviceAddresses = List.copyOf(serviceAddresses);
         families = List.copyOf(families);

@@ -13,7 +13,9 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -33,6 +35,10 @@ final class DnsServer implements AutoCloseable {
 
     private static final int IDLE_MILLIS = 10_000;
     private static final int LARGEST_QUESTION = 4096;
+    /** The time in which a packet that the kernel has accepted reaches the server. */
+    private static final Duration ARRIVAL = Duration.ofMillis(50);
+
+    private static final Duration DRAIN = ResponderFactory.UPSTREAM_TIMEOUT.plusMillis(500);
 
     private final Responder responder;
     private final InetSocketAddress address;
@@ -185,6 +191,24 @@ final class DnsServer implements AutoCloseable {
             LOG.atDebug().setCause(failure).log("failed to close a DNS connection");
         }
         return false;
+    }
+
+    /** Closes servers that receive no more queries, after they have answered those that have arrived. */
+    static void drainAndClose(Collection<DnsServer> servers) {
+        long deadline = System.nanoTime() + DRAIN.toNanos();
+        try {
+            do {
+                Thread.sleep(ARRIVAL);
+            } while (!servers.stream().allMatch(DnsServer::isIdle) && System.nanoTime() - deadline < 0);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        servers.forEach(DnsServer::close);
+    }
+
+    private boolean isIdle() {
+        return questionSpace.availablePermits() == MAX_QUESTIONS
+                && connectionSpace.availablePermits() == MAX_CONNECTIONS;
     }
 
     @Override

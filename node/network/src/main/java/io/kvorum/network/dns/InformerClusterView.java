@@ -1,5 +1,6 @@
 package io.kvorum.network.dns;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
@@ -10,12 +11,13 @@ import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.network.ActualEndpoints;
+import io.kvorum.network.StandbyState;
 import java.util.List;
 import java.util.Optional;
 
 /** {@link ClusterView} backed by informers and their indexes. Thread-safe. */
 final class InformerClusterView implements ClusterView {
-    private static final String SERVICE_NAME = "kubernetes.io/service-name";
+
     private static final String BY_ADDRESS = "dns-address";
     private static final String BY_SERVICE = "dns-service";
 
@@ -51,8 +53,31 @@ final class InformerClusterView implements ClusterView {
 
     private static List<String> serviceName(EndpointSlice slice) {
         var labels = slice.getMetadata().getLabels();
-        String name = labels == null ? null : labels.get(SERVICE_NAME);
+        String name = labels == null ? null : labels.get(NamedEndpoint.SERVICE_NAME);
         return name == null ? List.of() : List.of(slice.getMetadata().getNamespace() + "/" + name);
+    }
+
+    /** Calls the listener, which must not block, when an answer may have changed. */
+    void onChange(Runnable listener) {
+        services.onChange((_, _) -> listener.run());
+        slices.onChange((_, _) -> listener.run());
+        namespaces.onChange((_, _) -> listener.run());
+        nodes.onChange((before, after) -> {
+            if (!NodeClaims.addresses(before).equals(NodeClaims.addresses(after))) {
+                listener.run();
+            }
+        });
+    }
+
+    void save(StandbyState state) {
+        SavedClusterView.save(
+                this, new SavedClusterView.Content(names(namespaces), names(nodes), services.all()), state);
+    }
+
+    private static List<String> names(Informer<? extends HasMetadata> informer) {
+        return informer.all().stream()
+                .map(object -> object.getMetadata().getName())
+                .toList();
     }
 
     @Override

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** One address of a headless Service and its DNS label: the pod's hostname if it has a subdomain, otherwise the address with dashes. */
 record NamedEndpoint(String label, String address, List<Port> ports) {
-    private static final String SERVICE_NAME = "kubernetes.io/service-name";
+    static final String SERVICE_NAME = "kubernetes.io/service-name";
 
     /** {@code name} is empty for the only port of a Service; {@code protocol} is in lower case. */
     record Port(String name, String protocol, int number) {}

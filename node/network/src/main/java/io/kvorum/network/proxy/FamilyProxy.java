@@ -164,7 +164,9 @@ final class FamilyProxy implements AutoCloseable {
             List<EndpointSlice> ofService = byService.getOrDefault(Optional.of(key), List.of());
             if (key.equals(ServiceTable.API_SERVERS)) {
                 usable.addApiServers(
-                        ofService, config.controlPlane().addresses().stream().findFirst());
+                        ofService,
+                        cluster.prober().stopped(),
+                        config.controlPlane().addresses().stream().findFirst());
             } else {
                 usable.add(inFamily(actual.of(service, ofService)));
             }

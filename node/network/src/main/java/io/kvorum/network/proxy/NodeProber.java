@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -31,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +64,7 @@ public final class NodeProber implements AutoCloseable {
     /**
      * The service proxy's side of the prober. None of the functions may block.
      *
-     * @param changed called when {@link NodeProber#unreachable} or {@link NodeProber#starting} has changed
+     * @param changed called when the state of a node has changed
      * @param podNetworkAddress finds a node's address in the pod network by its name
      */
     record Routing(
@@ -81,6 +83,7 @@ public final class NodeProber implements AutoCloseable {
     private volatile SortedMap<String, InetSocketAddress> wanted = Collections.emptySortedMap();
     private volatile SortedSet<String> unreachable = Collections.emptySortedSet();
     private volatile SortedSet<String> starting = Collections.emptySortedSet();
+    private volatile Set<String> stopped = Set.of();
     /** Replaced and closed under this object's lock. */
     private volatile Selector selector;
     /** Used only by the prober's thread. */
@@ -156,6 +159,11 @@ public final class NodeProber implements AutoCloseable {
         return starting;
     }
 
+    /** The nodes whose host responds, but whose kubelet no longer does. Their pods serve, but their API server does not. */
+    Set<String> stopped() {
+        return stopped;
+    }
+
     /** Sends the probes that are due, and receives responses until the next one is due. */
     private void probeAndReceive() throws IOException, InterruptedException {
         if (!selector.isOpen()) {
@@ -164,6 +172,7 @@ public final class NodeProber implements AutoCloseable {
         timeOutProbes();
         long waitMillis = probeDueNodes();
         routing.ifPresent(this::notifyOfChanges);
+        routing.ifPresent(this::notifyOfStops);
         if (waitMillis == 0) {
             task.progressed();
         }
@@ -309,6 +318,17 @@ public final class NodeProber implements AutoCloseable {
             resource.close();
         } catch (IOException failure) {
             LOG.atDebug().setCause(failure).log("failed to close a resource of the reachability checks");
+        }
+    }
+
+    private void notifyOfStops(Routing proxy) {
+        Set<String> now = targets.values().stream()
+                .filter(node -> node.reachability().isStopped())
+                .map(Target::name)
+                .collect(Collectors.toUnmodifiableSet());
+        if (!now.equals(stopped)) {
+            stopped = now;
+            proxy.changed().run();
         }
     }
 

@@ -120,6 +120,11 @@ final class NodeReachability {
         return isLost || (mayEndpointsBeStale && !hasTaken && (isRefusing || host.isSilent()));
     }
 
+    /** Returns true if the host refuses probes that its kubelet has accepted before. */
+    boolean isStopped() {
+        return hasTaken && isRefusing;
+    }
+
     /** Returns true if the host has ever responded. */
     boolean hasResponded() {
         return hasTaken || isRefusing;

@@ -1,7 +1,9 @@
 package io.kvorum.network.proxy;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
@@ -31,6 +33,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -270,6 +274,34 @@ public final class ServiceProxy implements AutoCloseable {
     /** Returns true if rules that this process loaded are in the kernel. A failed update leaves the previous rules. */
     public boolean isServing() {
         return families.getFirst().isServing();
+    }
+
+    public ApiRoutes apiRoutes() {
+        return ApiRoutes.of(
+                config.controlPlane(),
+                services.find(ServiceTable.API_SERVERS).filter(_ -> config.leadsServices()),
+                slices.find(ServiceTable.API_SERVERS),
+                address -> nodes.byIndex(BY_ADDRESS, address));
+    }
+
+    /** Returns true if the pod is an endpoint of a Service that has a ready endpoint on another node. */
+    public boolean hasAlternativeTo(Pod pod) {
+        Map<Optional<ObjectKey>, List<Endpoint>> byService =
+                slices.inNamespace(pod.getMetadata().getNamespace()).stream()
+                        .collect(Collectors.groupingBy(
+                                ServiceTable::service,
+                                Collectors.flatMapping(
+                                        slice -> Stream.ofNullable(slice.getEndpoints())
+                                                .flatMap(List::stream),
+                                        Collectors.toList())));
+        return byService.values().stream()
+                .filter(all -> all.stream()
+                        .anyMatch(each -> each.getTargetRef() != null
+                                && pod.getMetadata()
+                                        .getUid()
+                                        .equals(each.getTargetRef().getUid())))
+                .flatMap(List::stream)
+                .anyMatch(each -> FailFast.isReady(each) && !config.nodeName().equals(each.getNodeName()));
     }
 
     public Optional<RuleFailure> ruleFailure() {

@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * starts and closes it; any thread may read it.
  */
 public final class TrafficGate implements AutoCloseable {
+    /** The time in which the other nodes stop using an endpoint, after {@link #divert} or the deletion of its pod. */
+    public static final Duration MOVE_TIME = Duration.ofSeconds(2);
+
     private static final Logger LOG = LoggerFactory.getLogger(TrafficGate.class);
     private static final String TABLE = "kvorum-startup";
     private static final String REMOVAL = "table ip %1$s\ndelete table ip %1$s\n".formatted(TABLE);
@@ -84,6 +87,28 @@ public final class TrafficGate implements AutoCloseable {
                 add chain ip %1$s input { type filter hook input priority filter + 20; policy accept; }
                 add rule ip %1$s input ip dscp %2$d tcp dport %3$d reject with tcp reset
                 """.formatted(TABLE, NodeProber.DSCP, kubeletPort);
+    }
+
+    /**
+     * Makes the other nodes send no new connections to this node's pods, because the host shuts down. They see it as a node that has booted:
+     * its host refuses their probes, and its pod network does not respond.
+     *
+     * @param nodeAddress the address that they probe
+     */
+    public void divert(int kubeletPort, String nodeAddress) {
+        task.close();
+        try {
+            NftTables.load(
+                    family,
+                    REMOVAL
+                            + rules(kubeletPort)
+                            + "insert rule ip %s input ip daddr != %s ip dscp %d tcp dport %d drop\n"
+                                    .formatted(TABLE, nodeAddress, NodeProber.DSCP, kubeletPort));
+        } catch (CommandFailed failure) {
+            LOG.atWarn()
+                    .addKeyValue("reason", failure.getMessage())
+                    .log("failed to move traffic to other nodes before the shutdown");
+        }
     }
 
     private void openIfCurrent() {

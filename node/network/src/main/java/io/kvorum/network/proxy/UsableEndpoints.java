@@ -44,10 +44,14 @@ final class UsableEndpoints {
     /**
      * Adds the slices of the API servers, which serve before their nodes have reported any pods.
      *
+     * @param stopped the nodes whose process does not run; they are used only if there is no other server
      * @param ownServer used if all listed servers are unreachable, because a server cannot list itself without a quorum
      */
-    void addApiServers(List<EndpointSlice> stored, Optional<String> ownServer) {
+    void addApiServers(List<EndpointSlice> stored, Set<String> stopped, Optional<String> ownServer) {
         slices.addAll(stored);
+        if (endpoints(stored).anyMatch(each -> isUsable(each) && !isOn(stopped, each))) {
+            endpoints(stored).filter(each -> isOn(stopped, each)).forEach(avoided::add);
+        }
         if (!stored.isEmpty() && endpoints(stored).noneMatch(this::isUsable)) {
             ownServer
                     .map(address -> new EndpointBuilder().withAddresses(address).build())

@@ -22,16 +22,20 @@ import org.jspecify.annotations.Nullable;
 final class AddressElection {
     static final long CLAIM_INTERVAL = 200;
     private static final long HOLDER_TIMEOUT = 3 * CLAIM_INTERVAL;
-    /** Applies while a silent holder's kernel answers, so that a garbage collection does not move the address. */
-    private static final long PAUSED_HOLDER_TIMEOUT = 1400;
+    /** Applies while a silent holder's kernel answers, until its standby claims the address. Longer than the address's kernel lifetime. */
+    private static final long PAUSED_HOLDER_TIMEOUT = 9000;
+
+    private static final int MAX_UNANSWERED_PROBES = 3;
 
     private static final long CANDIDACY = 200;
     private static final long HANDOVER_CANDIDACY = 25;
     private static final long CANDIDATE_INTERVAL = 75;
     /** Longer than servers disagree about the quorum during a leader election. */
     private static final long PREEMPTION_DELAY = 2000;
-    /** Longer than the kernel of a killed holder keeps the address. */
+
     private static final long PEER_RETENTION = 5000;
+    /** Longer than the kernel of a killed holder keeps the address. */
+    private static final long HOLDER_RETENTION = 12_000;
 
     private static final long FOREIGN_TIMEOUT = 700;
     /** After a partition, a server's kernel can answer this long before its claim arrives. */
@@ -72,6 +76,7 @@ final class AddressElection {
     private long steppedAt;
     private long equalHolderAt;
     private long holderAnsweredAt = NEVER;
+    private int unansweredProbes;
     private long contestedAt = NEVER;
     private long claimedAt = NEVER;
     private long probedAt = NEVER;
@@ -82,6 +87,14 @@ final class AddressElection {
         this.startedAt = now;
         this.steppedAt = now;
         this.equalHolderAt = now;
+    }
+
+    /** Continues the role of an earlier process on this host, whose address is still on the interface. */
+    static AddressElection asHolder(Mac self, long now) {
+        var election = new AddressElection(self, now);
+        election.role = Role.HOLDER;
+        election.roleSince = now;
+        return election;
     }
 
     /** @param interfaces those of the claiming server; the first one sent the claim */
@@ -124,6 +137,7 @@ final class AddressElection {
             foreign = new ForeignHost(from, foreign == null ? now : foreign.firstAnswerAt(), now);
         } else if (peer.isPresent() && peer.get().claim().role() == Role.HOLDER) {
             holderAnsweredAt = now;
+            unansweredProbes = 0;
         }
         contestedAt = now;
     }
@@ -171,7 +185,9 @@ final class AddressElection {
     }
 
     private void expire(long now) {
-        peers.values().removeIf(peer -> now - peer.heardAt() >= PEER_RETENTION);
+        peers.values()
+                .removeIf(peer -> now - peer.heardAt()
+                        >= (peer.claim().role() == Role.HOLDER ? HOLDER_RETENTION : PEER_RETENTION));
         rivals.values().removeIf(rival -> now - rival.heardAt() >= PEER_RETENTION);
         if (foreign != null && now - foreign.lastAnswerAt() >= FOREIGN_TIMEOUT) {
             foreign = null;
@@ -200,6 +216,7 @@ final class AddressElection {
         boolean isHandover =
                 anyPeer(Role.HOLDER, HOLDER_TIMEOUT, now, peer -> peer.claim().priority() == Readiness.STOPPING);
         boolean isHolderPaused = holderAnsweredAt >= roleSince
+                && unansweredProbes <= MAX_UNANSWERED_PROBES
                 && anyPeer(Role.HOLDER, PAUSED_HOLDER_TIMEOUT, now, peer -> now - peer.heardAt() >= HOLDER_TIMEOUT);
         boolean isElected = now - roleSince >= (isHandover ? HANDOVER_CANDIDACY : CANDIDACY) && !isHolderPaused;
         return isElected ? Role.HOLDER : Role.CANDIDATE;
@@ -255,6 +272,7 @@ final class AddressElection {
         boolean announces = isHolder() && isAnnouncementDue(readiness, now);
         claimedAt = claims ? now : claimedAt;
         probedAt = probes ? now : probedAt;
+        unansweredProbes += probes && role == Role.CANDIDATE ? 1 : 0;
         announcedAt = announces ? now : announcedAt;
         long pause = switch (role) {
             case STANDBY -> CLAIM_INTERVAL;

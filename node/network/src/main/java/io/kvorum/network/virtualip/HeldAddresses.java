@@ -1,5 +1,6 @@
 package io.kvorum.network.virtualip;
 
+import io.kvorum.model.IpNetwork;
 import io.kvorum.network.kernel.KernelCallFailed;
 import io.kvorum.network.kernel.NetworkDevice;
 import java.net.InetAddress;
@@ -10,16 +11,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The virtual IPs on this node's interface. Each has a kernel lifetime of two seconds and is renewed, so that it expires if this process
- * is killed or stalls. Not thread-safe.
+ * The virtual IPs on this node's interface. Each has a kernel lifetime and is renewed, so that it expires if no process of this
+ * host takes part in the election. Not thread-safe.
  */
 final class HeldAddresses implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HeldAddresses.class);
-    private static final int LIFETIME_SECONDS = 2;
+
     private static final long RENEWAL_MILLIS = 350;
 
     private final InterfaceAddresses kernel = new InterfaceAddresses();
     private final Map<InetAddress, Long> renewedAtMillis = new LinkedHashMap<>();
+    private final int lifetimeSeconds;
+
+    HeldAddresses(int lifetimeSeconds) {
+        this.lifetimeSeconds = lifetimeSeconds;
+    }
+
+    /** Returns true if the interface has the address, whichever process has added it. */
+    static boolean isAssigned(InetAddress address, Interface device) {
+        IpNetwork single = IpNetwork.of(address);
+        return NetworkDevice.find(device.name())
+                .filter(found -> found.addresses(single.family())
+                        .contains(single.addressText() + "/" + single.family().bits()))
+                .isPresent();
+    }
 
     /**
      * Adds or renews these addresses, and removes all others. An interface without a carrier gets none: NetworkManager removes its own
@@ -39,7 +54,7 @@ final class HeldAddresses implements AutoCloseable {
         for (InetAddress address : addresses) {
             Long renewed = renewedAtMillis.get(address);
             if (isDue(address, nowMillis)) {
-                kernel.lend(address, device.index(), LIFETIME_SECONDS);
+                kernel.lend(address, device.index(), lifetimeSeconds);
                 renewedAtMillis.put(address, nowMillis);
             }
             if (renewed == null) {

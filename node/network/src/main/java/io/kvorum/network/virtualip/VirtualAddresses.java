@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -31,6 +32,9 @@ public final class VirtualAddresses implements AutoCloseable {
 
     private static final Duration HANDOVER_TIMEOUT = Duration.ofMillis(500);
     private static final long INTERFACE_CHECK_MILLIS = 10_000;
+    private static final int LIFETIME_SECONDS = 2;
+    /** Enough for a standby to start on a slow host. */
+    private static final int LIFETIME_WITH_STANDBY_SECONDS = 8;
 
     /**
      * This server's cluster.
@@ -40,39 +44,43 @@ public final class VirtualAddresses implements AutoCloseable {
      */
     public record Cluster(int id, LongSupplier writes) {}
 
+    /**
+     * This server's host. None of the functions may block.
+     *
+     * @param address the node's address, which selects the interface
+     * @param hasStandby true if a standby keeps the addresses while the server's process does not run
+     * @param mayInherit returns true once this process can serve on the addresses that an earlier one has left on the interface
+     */
+    public record Host(String address, boolean hasStandby, BooleanSupplier mayInherit, Supplier<Readiness> readiness) {}
+
     private final InetAddress nodeAddress;
+    private final Host host;
     private final Cluster cluster;
     private final Supplier<List<InetAddress>> wanted;
-    private final Supplier<Readiness> readiness;
+
     private final BackgroundTask task;
     private final CountDownLatch handedOver = new CountDownLatch(1);
 
     /** This and the following fields are guarded by this object. */
     private final Map<InetAddress, AddressElection> elections = new LinkedHashMap<>();
 
-    private final HeldAddresses held = new HeldAddresses();
+    private final HeldAddresses held;
     private final AddressConflicts conflicts;
     private @Nullable Segment segment;
     private long interfaceCheckedAtMillis;
     private boolean isStopping;
 
     /**
-     * None of the functions may block.
-     *
-     * @param nodeAddress selects the interface
-     * @param wanted the addresses that this server can hold
-     * @param warning receives the descriptions of address conflicts
+     * @param wanted returns the addresses that this server can hold; must not block
+     * @param warning receives the descriptions of address conflicts; must not block
      */
-    public VirtualAddresses(
-            String nodeAddress,
-            Cluster cluster,
-            Supplier<List<InetAddress>> wanted,
-            Supplier<Readiness> readiness,
-            Consumer<String> warning) {
-        this.nodeAddress = InetAddress.ofLiteral(nodeAddress);
+    public VirtualAddresses(Host host, Cluster cluster, Supplier<List<InetAddress>> wanted, Consumer<String> warning) {
+        this.nodeAddress = InetAddress.ofLiteral(host.address());
+        this.host = host;
+        this.held = new HeldAddresses(host.hasStandby() ? LIFETIME_WITH_STANDBY_SECONDS : LIFETIME_SECONDS);
         this.cluster = cluster;
         this.wanted = wanted;
-        this.readiness = readiness;
+
         this.conflicts = new AddressConflicts(warning);
         this.task = BackgroundTask.named("virtual-addresses")
                 .every(MIN_PAUSE)
@@ -126,17 +134,16 @@ public final class VirtualAddresses implements AutoCloseable {
     /** A link without Ethernet frames, such as a tunnel, cannot carry an election. */
     private long followLeader(Segment on, long now) {
         var _ = on.receiveClaims(); // clears a socket error, which would end every wait at once
-        held.set(readiness.get().isLeader() && !isStopping ? wanted.get() : List.of(), on.device(), now);
+        held.set(host.readiness().get().isLeader() && !isStopping ? wanted.get() : List.of(), on.device(), now);
         return AddressElection.CLAIM_INTERVAL;
     }
 
     private long elect(Segment on, long now) {
         List<InetAddress> addresses = wanted.get();
         elections.keySet().retainAll(Set.copyOf(addresses));
-        addresses.forEach(address -> elections.computeIfAbsent(
-                address, _ -> new AddressElection(on.device().mac(), now)));
+        addresses.forEach(address -> elections.computeIfAbsent(address, _ -> enter(address, on.device(), now)));
         receive(on, now);
-        Readiness current = readiness.get();
+        Readiness current = host.readiness().get();
         Map<InetAddress, AddressElection.Actions> actions = new LinkedHashMap<>();
         List<InetAddress> won = new ArrayList<>();
         elections.forEach((address, election) -> {
@@ -144,8 +151,8 @@ public final class VirtualAddresses implements AutoCloseable {
             if (election.isHolder()) {
                 won.add(address);
             }
-            election.rival().ifPresent(host -> conflicts.reportRival(address, host, now));
-            election.foreignHost().ifPresent(host -> conflicts.report(address, host, election.isHolder(), now));
+            election.rival().ifPresent(mac -> conflicts.reportRival(address, mac, now));
+            election.foreignHost().ifPresent(mac -> conflicts.report(address, mac, election.isHolder(), now));
         });
         held.set(won, on.device(), now);
         send(on, actions);
@@ -153,6 +160,14 @@ public final class VirtualAddresses implements AutoCloseable {
                 .mapToLong(AddressElection.Actions::pauseMillis)
                 .min()
                 .orElse(AddressElection.CLAIM_INTERVAL);
+    }
+
+    /** Returns null while the standby keeps the address, because the claims of two processes on one host would contradict each other. */
+    private @Nullable AddressElection enter(InetAddress address, Interface device, long now) {
+        if (!HeldAddresses.isAssigned(address, device)) {
+            return new AddressElection(device.mac(), now);
+        }
+        return host.mayInherit().getAsBoolean() ? AddressElection.asHolder(device.mac(), now) : null;
     }
 
     private void receive(Segment on, long now) {
@@ -205,6 +220,18 @@ public final class VirtualAddresses implements AutoCloseable {
             held.set(List.of(), segment.device(), 0);
             segment.close();
             segment = null;
+        }
+    }
+
+    /** Stops without releasing the addresses, which another process of this host inherits. */
+    public synchronized void leave() {
+        if (!isStopping) {
+            isStopping = true;
+            task.cancel();
+            if (segment != null) {
+                segment.close();
+            }
+            held.close();
         }
     }
 

@@ -83,6 +83,10 @@ final class FakeClusterView implements ClusterView {
                 .build());
     }
 
+    List<Service> services() {
+        return services;
+    }
+
     @Override
     public Optional<Service> service(String namespace, String name) {
         return services.stream()

@@ -46,7 +46,15 @@ class UsableEndpointsTest {
     @ParameterizedTest
     @CsvSource({"off starting up,starting up", "off,own"})
     void serverUsesItselfIfNoListedApiServerResponds(String nodes, String expected) {
-        endpoints.addApiServers(on(nodes), Optional.of("own"));
+        endpoints.addApiServers(on(nodes), Set.of(), Optional.of("own"));
+
+        assertThat(usable()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stopped up,up", "off stopped,stopped"})
+    void aStoppedApiServerIsUsedOnlyWithoutAnAlternative(String nodes, String expected) {
+        endpoints.addApiServers(on(nodes), Set.of("stopped"), Optional.empty());
 
         assertThat(usable()).isEqualTo(expected);
     }

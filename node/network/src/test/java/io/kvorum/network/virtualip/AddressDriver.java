@@ -19,7 +19,10 @@ final class AddressDriver {
         var readiness = new Readiness(Readiness.Proxy.READY, false, false);
         var lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         try (var _ = new VirtualAddresses(
-                arguments[0], new VirtualAddresses.Cluster(1, () -> 1), due::get, () -> readiness, _ -> {})) {
+                new VirtualAddresses.Host(arguments[0], false, () -> true, () -> readiness),
+                new VirtualAddresses.Cluster(1, () -> 1),
+                due::get,
+                _ -> {})) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 due.set(Stream.of(line.split(" ", -1))
                         .filter(word -> !word.isEmpty())

@@ -87,19 +87,46 @@ class AddressElectionTest {
     }
 
     @Test
-    void aKilledHolderLosesTheAddress() {
+    void aKilledHolderWithoutAStandbyLosesTheAddressWhenItExpires() {
         simulate((holder, _) -> {
             holder.kill();
-            assertThat(holderAfter(1600)).isNotEqualTo(holder);
+            assertNoTakeoverFor(8000);
+
+            assertThat(holderAfter(1300)).isNotEqualTo(holder);
             assertNoTakeoverFor(6000);
+        });
+    }
+
+    @Test
+    void theAddressStaysWhileTheStandbyAndTheNextProcessStart() {
+        simulate((holder, _) -> {
+            for (int process = 0; process < 2; process++) {
+                holder.kill();
+                assertNoTakeoverFor(segment.random.nextInt(7500));
+                holder.start();
+                assertNoTakeoverFor(20_000);
+            }
+
+            assertThat(holderAfter(0)).isEqualTo(holder);
+        });
+    }
+
+    @Test
+    void theAddressMovesWithinASecondOfAPowerLossBetweenTwoProcesses() {
+        simulate((holder, _) -> {
+            holder.kill();
+            segment.run(segment.random.nextInt(5000));
+            holder.powerOff();
+
+            assertThat(holderAfter(1000)).isNotEqualTo(holder);
         });
     }
 
     @Test
     void aHungHolderDoesNotRegainTheAddress() {
         simulate((holder, _) -> {
-            holder.pause(3000);
-            Host next = holderAfter(1600);
+            holder.pause(11_000);
+            Host next = holderAfter(9300);
             assertThat(holderAfter(3000)).isEqualTo(next).isNotEqualTo(holder);
         });
     }

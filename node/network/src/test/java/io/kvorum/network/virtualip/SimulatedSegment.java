@@ -80,9 +80,14 @@ final class SimulatedSegment {
             mac = new Mac(number);
         }
 
+        /** Starts the server or its standby, which inherits the address if the interface has it. */
         void start() {
+            start(now < addressExpiry);
+        }
+
+        private void start(boolean isHolder) {
             clockOffset = random.nextInt();
-            election = new AddressElection(mac, clock());
+            election = isHolder ? AddressElection.asHolder(mac, clock()) : new AddressElection(mac, clock());
             isStopping = false;
             inbox.clear();
             step();
@@ -135,7 +140,7 @@ final class SimulatedSegment {
             AddressElection.Actions actions = running.step(readiness, isStopping, clock());
             takeovers += running.isHolder() && !wasHolder ? 1 : 0;
             if (running.isHolder() || wasHolder) {
-                addressExpiry = running.isHolder() ? now + 2500 : 0;
+                addressExpiry = running.isHolder() ? now + 8500 : 0;
             }
             perform(actions);
             int step = ++steps;

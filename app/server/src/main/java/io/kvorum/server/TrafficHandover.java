@@ -1,0 +1,47 @@
+package io.kvorum.server;
+
+import io.kvorum.kubelet.Kubelet;
+import io.kvorum.server.node.NodeShutdown;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Moves traffic away from a stopping server's process, before any of its components stops. Used by the thread that starts and stops the server. */
+final class TrafficHandover {
+    /** The time in which the other nodes remove an endpoint from their rules. */
+    private static final Duration ENDPOINT_REMOVAL = Duration.ofMillis(700);
+
+    private @Nullable Kubelet kubelet;
+    private @Nullable VirtualIps virtualIps;
+    private BooleanSupplier withdrawEndpoint = () -> false;
+
+    void add(Kubelet started) {
+        kubelet = started;
+    }
+
+    void add(VirtualIps started) {
+        virtualIps = started;
+    }
+
+    /** @param withdraw removes this server from the Service {@code kubernetes}, and returns true if other servers remain in it */
+    void addEndpoint(BooleanSupplier withdraw) {
+        withdrawEndpoint = withdraw;
+    }
+
+    /** The virtual IPs stay with this host's standby. Without one, they move to other servers. */
+    void run() {
+        boolean hasStandby = kubelet != null && !NodeShutdown.isHostShuttingDown() && kubelet.handOver();
+        if (virtualIps != null && hasStandby) {
+            virtualIps.leave();
+        } else if (virtualIps != null) {
+            virtualIps.handOver();
+        }
+        try {
+            if (withdrawEndpoint.getAsBoolean()) {
+                Thread.sleep(ENDPOINT_REMOVAL);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
