@@ -463,14 +463,23 @@ class OneServerTest {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void aServerStopsCleanlyAndContainersKeepRunning() {
+    void aStoppedServerLeavesContainersContainerdAndDnsRunning() {
+        server.apply(pod("resolver", "sleep 600"));
+        server.kubectl("wait", "--for=condition=Ready", "pod/resolver", "--timeout=100s");
+        String container = server.kubectl("get", "pod/resolver", "-o", "jsonpath={..containerID}")
+                .replace("containerd://", "");
+
         server.kill("TERM");
         Await.until("the end of the process", Duration.ofSeconds(30), () -> !server.isRunning(), server::log);
 
-        assertThat(lab.exec("h1", SOON, "sh", "-c", "pgrep -f containerd-shim | wc -l")
-                        .expectSuccess()
-                        .strip())
-                .isNotEqualTo("0");
+        assertThat(ctr(
+                        "tasks",
+                        "exec",
+                        "--exec-id=lookup",
+                        container,
+                        "nslookup",
+                        "kubernetes.default.svc.cluster.local"))
+                .contains("10.43.0.1\n");
     }
 
     private static long resourceVersion(String object) {

@@ -90,12 +90,6 @@ final class Drills {
         });
     }
 
-    void serverRestarts() {
-        String holder = holder();
-        site.place("single", holder);
-        expectSamePods("Kvorum restarts on the holder", () -> site.restart(holder));
-    }
-
     void networkIsInterrupted() {
         String host = site.hostsOf("single").getFirst();
         expectSamePods("the host of a single replica is disconnected for 3 s", () -> {

@@ -14,6 +14,8 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
         POWER_ALL(3, true),
         RESTART(1, true),
         KILL(1, true),
+        /** The process gets SIGSTOP. */
+        HANG(1, true),
         /** The host's link is down. */
         DISCONNECT(1, false),
         /** The host reaches the client, but no other server. */
@@ -59,6 +61,11 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
         /** Returns true for the faults that leave every server running and connected, so that only a health check finds them. */
         boolean isSilent() {
             return compareTo(INPUT_DROP) >= 0;
+        }
+
+        /** Returns true for the faults that stop only Kvorum's process, during which the application must keep working. */
+        boolean stopsOnlyTheProcess() {
+            return this == RESTART || this == KILL || this == HANG;
         }
 
         boolean isOperatorAction() {

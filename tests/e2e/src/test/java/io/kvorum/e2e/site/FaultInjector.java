@@ -24,6 +24,7 @@ record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clock
             case POWER_ONE, POWER_TWO, POWER_ALL -> site.powerOff(fault.hosts());
             case RESTART -> site.cluster().stop(host);
             case KILL -> site.run(host, "kill -KILL $(cat /run/lab/kvorum.pid)");
+            case HANG -> site.run(host, "kill -STOP $(cat /run/lab/kvorum.pid)");
             case DISCONNECT -> lab.cut(host);
             case PARTITION -> lab.cut(host, Site.others(host).toArray(String[]::new));
             case PARTIAL_PARTITION -> lab.cut(host, fault.hosts().getLast());
@@ -62,6 +63,7 @@ record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clock
                         () -> !site.cluster().isRunning(host));
                 site.cluster().startAgain(host);
             }
+            case HANG -> site.run(host, "kill -CONT $(cat /run/lab/kvorum.pid)");
             case DISCONNECT, PARTITION, PARTIAL_PARTITION -> lab.heal(host);
             case FULL_DISK, FILLING_DISK -> disk(host).free();
             case FINAL_REJECT, INPUT_DROP, WRONG_MTU, NO_NFT_EXPRESSIONS ->

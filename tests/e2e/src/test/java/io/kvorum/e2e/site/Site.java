@@ -30,7 +30,7 @@ final class Site {
     static final List<String> HOSTS = List.of("h1", "h2", "h3");
     static final Duration LIMIT = ServerCluster.START_LIMIT;
 
-    private static final String EDGE_FAILOVER = "--edge-failover";
+    static final String EDGE_FAILOVER = "--edge-failover";
     private static final List<String> WORKLOADS =
             List.of("ledger", "single", "traefik", "traefik", "traefik", "web", "web");
 

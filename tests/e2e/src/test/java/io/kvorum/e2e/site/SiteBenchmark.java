@@ -15,8 +15,10 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -35,7 +37,6 @@ class SiteBenchmark {
             new Drill("reset", Drills::hostResets),
             new Drill("traefik-deleted", Drills::traefikIsDeleted),
             new Drill("traefik-killed", Drills::traefikIsKilled),
-            new Drill("restart", Drills::serverRestarts),
             new Drill("interruption", Drills::networkIsInterrupted),
             new Drill("no-quorum", Drills::quorumIsLost),
             new Drill("all-return", Drills::allReturn),
@@ -51,6 +52,18 @@ class SiteBenchmark {
             new NetworkDrill("dhcp-switch", NetworkDrills::switchIsOff),
             new NetworkDrill("dhcp-udp", NetworkDrills::nodeRebootsWhileADeviceSends),
             new NetworkDrill("dhcp-agent", NetworkDrills::addressOfAnAgentChanges));
+
+    private record RestartDrill(String name, Consumer<RestartDrills> steps) {}
+
+    /** The first one runs before the other servers join. */
+    private static final List<RestartDrill> RESTART_DRILLS = List.of(
+            new RestartDrill("restart-alone", RestartDrills::singleServerStops),
+            new RestartDrill("restart-rolling", RestartDrills::allRestart),
+            new RestartDrill("restart-upgrade", RestartDrills::allUpgrade),
+            new RestartDrill("restart-containerd", RestartDrills::containerdIsReplaced),
+            new RestartDrill("restart-stop", RestartDrills::holderStops),
+            new RestartDrill("restart-kill", RestartDrills::holderIsKilled),
+            new RestartDrill("restart-hang", RestartDrills::holderHangs));
 
     @RegisterExtension
     private final Lab lab = new Lab("drill", "10.181.0", 4).withNetwork(NetworkShape.selected());
@@ -69,16 +82,18 @@ class SiteBenchmark {
                 .filter(drill -> lab.network() == NetworkShape.IPV4
                         && ONLY.matcher(drill.name()).find())
                 .toList();
-        assertThat(selected.size() + withDhcp.size())
+        List<RestartDrill> restarts = RESTART_DRILLS.stream()
+                .filter(drill -> ONLY.matcher(drill.name()).find())
+                .toList();
+        assertThat(selected.size() + withDhcp.size() + restarts.size())
                 .as(
-                        "the selection from %s and %s",
+                        "the selection from %s, %s and %s",
+                        RESTART_DRILLS.stream().map(RestartDrill::name).toList(),
                         DRILLS.stream().map(Drill::name).toList(),
                         NETWORK_DRILLS.stream().map(NetworkDrill::name).toList())
                 .isPositive();
         table.remark("`./dev bench site` measures the outages that a client of three servers sees at the virtual IP.");
         table.remark("See the [method](../README.md#application-availability).");
-        table.remark(
-                "The restart rows omit the DNS target: the lookups of a node's pods fail for as long as Kvorum restarts there.");
         Path results = results(selected.equals(DRILLS));
         String name = lab.network() == NetworkShape.IPV4
                 ? "site"
@@ -95,6 +110,9 @@ class SiteBenchmark {
         if (!selected.isEmpty()) {
             System.out.println(Files.readString(results.resolve(name + ".md")));
         }
+        if (!restarts.isEmpty()) {
+            measureRestarts(restarts, name + "-restart");
+        }
         if (!withDhcp.isEmpty()) {
             measureWithDhcp(withDhcp);
         }
@@ -103,6 +121,39 @@ class SiteBenchmark {
 
     private static Path results(boolean hasAllDrills) {
         return Lab.repository().resolve(hasAllDrills && RUNS >= 3 ? "tests/bench/results" : "target/results");
+    }
+
+    private void measureRestarts(List<RestartDrill> drills, String name) throws IOException {
+        table = new ResultTable("Application availability during restarts", InstantSource.system());
+        table.remark(
+                "`./dev bench site --only restart` measures the longest outage of any client while Kvorum stops, restarts or hangs.");
+        table.remark("See the [method](../README.md#restarts).");
+        var site = new Site(lab);
+        Site.HOSTS.forEach(host -> Traffic.install(lab, host));
+        site.cluster().addFlag(Site.EDGE_FAILOVER);
+        site.cluster().form(List.of("h1"));
+        Map<Boolean, List<RestartDrill>> byIsAlone =
+                drills.stream().collect(Collectors.partitioningBy(RESTART_DRILLS.getFirst()::equals));
+        runRestarts(site, List.of("h1"), byIsAlone.get(true));
+        Site.others("h1").forEach(host -> site.cluster().join(host, "h1"));
+        Site.HOSTS.forEach(site.cluster()::awaitReady);
+        runRestarts(site, Site.HOSTS, byIsAlone.get(false));
+        Path results = results(drills.equals(RESTART_DRILLS));
+        table.write(results, name);
+        lab.keepLogs(name);
+        System.out.println(Files.readString(results.resolve(name + ".md")));
+    }
+
+    private void runRestarts(Site site, List<String> hosts, List<RestartDrill> drills) {
+        if (drills.isEmpty()) {
+            return;
+        }
+        try (var traffic = new Traffic(lab, site, hosts)) {
+            var steps = new RestartDrills(lab, site, traffic, table, reason -> report("restart", reason));
+            for (int run = 1; run <= RUNS; run++) {
+                drills.forEach(drill -> drill.steps().accept(steps));
+            }
+        }
     }
 
     private void measureWithDhcp(List<NetworkDrill> drills) throws IOException {
@@ -154,11 +205,15 @@ class SiteBenchmark {
         }
     }
 
-    private void fail(Site site, String drill, String reason) {
+    private void report(String drill, String reason) {
         System.out.printf("FAILED %s: %s%n", drill, reason);
         failures.add(drill + ": " + reason);
         table.remark("%n**Failed:** `%s`: %s"
                 .formatted(drill, reason.lines().findFirst().orElse("")));
+    }
+
+    private void fail(Site site, String drill, String reason) {
+        report(drill, reason);
         site.saveDiagnostics(
                 "site-failure-%d-%s".formatted(failures.size(), drill), List.of("h1", "h2", "h3", Drills.NEW_HOST));
     }

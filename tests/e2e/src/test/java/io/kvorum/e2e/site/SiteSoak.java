@@ -180,6 +180,7 @@ class SiteSoak {
                 injector.end(fault);
             }
             awaitRecovery(client);
+            checkContinuity(fault, client, start);
             checkStatus(
                     new FalseGreenRule(fault, repaired, observer.samples(), receiver),
                     observer.insideOutages(repaired),
@@ -227,6 +228,18 @@ class SiteSoak {
                 System.out.printf("   %s the server on %s has exited; starting it%n", clock.instant(), host);
                 site.cluster().startAgain(host);
             }
+        }
+    }
+
+    /** After a crash or a hang, lookups fail until the standby has started. After a longer fault, the node's pods leave their Services. */
+    private void checkContinuity(Fault fault, Client client, Instant start) {
+        if (fault.kind().stopsOnlyTheProcess() && fault.length().compareTo(Duration.ofSeconds(30)) < 0) {
+            Stream.of(Target.values())
+                    .filter(target -> target != Target.DNS || fault.kind() == Fault.Kind.RESTART)
+                    .flatMap(target -> client.outages(target, start).stream()
+                            .map(outage -> "%s: %s failed at %s".formatted(fault, target, outage)))
+                    .findFirst()
+                    .ifPresent(this::report);
         }
     }
 

@@ -45,7 +45,7 @@ class SiteUpgradeTest {
         List<Pod> before = applicationPods();
 
         for (String host : Site.HOSTS.reversed()) {
-            // A node's pods have no cluster DNS while its process restarts.
+            // Release 1.0.0 starts no standby.
             assertAvailable(
                     EnumSet.complementOf(EnumSet.of(Target.DNS)), "restart of " + host, () -> site.restart(host));
             assertThat(applicationPods()).isEqualTo(before);
