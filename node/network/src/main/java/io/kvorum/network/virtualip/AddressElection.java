@@ -115,6 +115,7 @@ final class AddressElection {
     }
 
     void onRivalClaim(List<Mac> interfaces, Claim claim, Seniority seniority, long now) {
+        peers.remove(interfaces.getFirst());
         if (rivals.size() < MAX_PEERS || rivals.containsKey(interfaces.getFirst())) {
             rivals.put(interfaces.getFirst(), new Rival(interfaces, claim.role(), seniority, now));
         }
