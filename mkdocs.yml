@@ -63,6 +63,7 @@ nav:
       - docs/reference/limits.md
   - "Reference: cluster":
       - docs/reference/failover.md
+      - docs/reference/restarts.md
       - docs/reference/load-balancer.md
       - docs/reference/server-roles.md
       - docs/reference/datastores.md
