@@ -166,6 +166,7 @@ class RuntimeRepairTest {
     private static void stop() {
         server.kill("TERM");
         Await.until("the server's exit", LIMIT, () -> !server.isRunning());
+        run("pkill -x containerd; while pgrep -x containerd; do sleep 0.1; done");
     }
 
     private static void restartAfter(String damage) {

@@ -90,6 +90,32 @@ final class Drills {
         });
     }
 
+    void nodeIsDrained() {
+        String host = otherHostWithReplica();
+        measureOutage("a node is drained", REPLICATED, () -> {
+            site.cluster()
+                    .command(host, "kubectl", "drain", host, "--pod-selector=app=web")
+                    .expectSuccess();
+            site.retry("uncordon", host);
+            site.awaitComplete();
+        });
+    }
+
+    /** Lab hosts have no init system, so this one reports its shutdown as OpenRC does. */
+    void hostShutsDown() {
+        String host = otherHostWithReplica();
+        measureOutage("a host shuts down", REPLICATED, () -> {
+            site.run(host, "mkdir -p /run/openrc; echo shutdown >/run/openrc/softlevel");
+            site.cluster().stop(host);
+            String left = site.run(host, "pgrep -l -x 'containerd|kvorum-standby|nginx' || true");
+            if (!left.isBlank()) {
+                onFailure.accept("processes outlived the shutdown: " + left);
+            }
+            site.powerOff(List.of(host));
+        });
+        powerOnAll();
+    }
+
     void networkIsInterrupted() {
         String host = site.hostsOf("single").getFirst();
         expectSamePods("the host of a single replica is disconnected for 3 s", () -> {

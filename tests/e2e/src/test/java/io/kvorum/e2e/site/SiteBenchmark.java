@@ -37,6 +37,8 @@ class SiteBenchmark {
             new Drill("reset", Drills::hostResets),
             new Drill("traefik-deleted", Drills::traefikIsDeleted),
             new Drill("traefik-killed", Drills::traefikIsKilled),
+            new Drill("drain", Drills::nodeIsDrained),
+            new Drill("shutdown", Drills::hostShutsDown),
             new Drill("interruption", Drills::networkIsInterrupted),
             new Drill("no-quorum", Drills::quorumIsLost),
             new Drill("all-return", Drills::allReturn),
