@@ -102,12 +102,24 @@ public final class Containerd implements AutoCloseable {
             LOG.atInfo().addKeyValue("pid", previous.get().pid()).log("adopted the running containerd");
             markResponding();
         } else {
-            previous.ifPresent(record::terminate);
+            previous.ifPresent(this::replace);
             launch();
             awaitAnswer();
         }
         supervisor.start();
         logRotation.start();
+    }
+
+    /** The next containerd would not know the containers of a deleted database, and their pods would run twice. */
+    private void replace(ProcessHandle previous) {
+        boolean hasLostContainers = ContainerdProcess.hasLostDatabase(previous);
+        record.terminate(previous);
+        if (hasLostContainers) {
+            LOG.atWarn()
+                    .addKeyValue("file", data.database())
+                    .log("containerd's data was deleted; recreating this node's containers");
+            new OrphanedContainers(settings, CNI_RECORDS).remove();
+        }
     }
 
     /** Returns false after a change of containerd's binary, configuration or environment. */

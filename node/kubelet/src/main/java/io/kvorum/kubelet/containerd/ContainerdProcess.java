@@ -103,13 +103,17 @@ record ContainerdProcess(ContainerdSettings settings) {
         Path process = Path.of("/proc/" + running.pid());
         try {
             return Files.readString(fingerprintFile()).equals(running.pid() + " " + fingerprint)
-                    && entries(process.resolve("fd")).noneMatch(ContainerdProcess::isDeletedDatabase)
+                    && !hasLostDatabase(running)
                     && Files.mismatch(
                                     process.resolve("exe"), settings.programs().containerd())
                             < 0;
         } catch (IOException unknown) {
             return false;
         }
+    }
+
+    static boolean hasLostDatabase(ProcessHandle running) {
+        return entries(Path.of("/proc/" + running.pid() + "/fd")).anyMatch(ContainerdProcess::isDeletedDatabase);
     }
 
     private static boolean isDeletedDatabase(Path descriptor) {

@@ -73,6 +73,18 @@ class RuntimeRepairTest {
     }
 
     @Test
+    void noPodRunsTwiceAfterTheDirectoryWasDeletedDuringAStop() {
+        String before = run(PROCESSES);
+        stopServer();
+        run(" rm -rf *");
+
+        start();
+
+        Await.until("the restart of the container", LIMIT, () -> !run(PROCESSES).contains(before), server::log);
+        awaitOneServingContainer();
+    }
+
+    @Test
     void blobsStatusFilesAndAddressReservationsAreRepaired() {
         String reservations = "grep -r eth0 /var/lib/cni/networks";
         String reserved = run(reservations);
@@ -164,14 +176,22 @@ class RuntimeRepairTest {
     }
 
     private static void stop() {
+        stopServer();
+        run("pkill -x containerd; while pgrep -x containerd; do sleep 0.1; done");
+    }
+
+    private static void stopServer() {
         server.kill("TERM");
         Await.until("the server's exit", LIMIT, () -> !server.isRunning());
-        run("pkill -x containerd; while pgrep -x containerd; do sleep 0.1; done");
     }
 
     private static void restartAfter(String damage) {
         stop();
         run(damage);
+        start();
+    }
+
+    private static void start() {
         int offset = lab.log("h1", "kvorum").length();
         server.start();
         Await.until(
