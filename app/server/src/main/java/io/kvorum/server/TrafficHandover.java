@@ -1,6 +1,7 @@
 package io.kvorum.server;
 
 import io.kvorum.kubelet.Kubelet;
+import io.kvorum.model.ShutdownStack;
 import io.kvorum.server.node.NodeShutdown;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -28,27 +29,27 @@ final class TrafficHandover {
         withdrawEndpoint = withdraw;
     }
 
-/** A step that fails, for example because the datastore has stopped, is logged, and the stop continues. */
-void run() {
-    try (var steps = new ShutdownStack()) {
-        steps.started("API endpoint", this::leaveEndpoints);
-        steps.started("standby and virtual IPs", this::startStandby);
+    /** A step that fails, for example because the datastore has stopped, is logged, and the stop continues. */
+    void run() {
+        try (var steps = new ShutdownStack()) {
+            steps.started("API endpoint", this::leaveEndpoints);
+            steps.started("standby and virtual IPs", this::startStandby);
+        }
     }
-}
 
-/** The virtual IPs stay with this host's standby. Without one, they move to other servers. */
-private void startStandby() {
-    boolean hasStandby = kubelet != null && !NodeShutdown.isHostShuttingDown() && kubelet.handOver();
-    if (virtualIps != null && hasStandby) {
-        virtualIps.leave();
-    } else if (virtualIps != null) {
-        virtualIps.handOver();
+    /** The virtual IPs stay with this host's standby. Without one, they move to other servers. */
+    private void startStandby() {
+        boolean hasStandby = kubelet != null && !NodeShutdown.isHostShuttingDown() && kubelet.handOver();
+        if (virtualIps != null && hasStandby) {
+            virtualIps.leave();
+        } else if (virtualIps != null) {
+            virtualIps.handOver();
+        }
     }
-}
 
-private void leaveEndpoints() throws InterruptedException {
-    if (withdrawEndpoint.getAsBoolean()) {
-        Thread.sleep(ENDPOINT_REMOVAL);
+    private void leaveEndpoints() throws InterruptedException {
+        if (withdrawEndpoint.getAsBoolean()) {
+            Thread.sleep(ENDPOINT_REMOVAL);
+        }
     }
-}
 }

@@ -51,11 +51,16 @@ class RuntimeRepairTest {
                       volumes: [{name: site, image: {reference: "%1$s"}}]
                 """.formatted(IMAGE));
         awaitOneServingContainer();
+        awaitSavedImage();
+    }
+
+    private static void awaitSavedImage() {
         Await.until(
                 "the saved image name",
                 LIMIT,
                 () -> run("cat image-names || true").contains(IMAGE));
-        Await.until("a synced image", LIMIT, () -> run("cat images-on-disk").contains("sha256:"));
+        Await.until(
+                "a synced image", LIMIT, () -> run("cat images-on-disk || true").contains("sha256:"));
     }
 
     @Test
@@ -80,8 +85,10 @@ class RuntimeRepairTest {
 
         start();
 
-        Await.until("the restart of the container", LIMIT, () -> !run(PROCESSES).contains(before), server::log);
+        assertThat(run(PROCESSES)).doesNotContain(before);
+        run(Distribution.program("ctr") + " images import /run/image.tar");
         awaitOneServingContainer();
+        awaitSavedImage();
     }
 
     @Test
