@@ -117,7 +117,6 @@ final class Server implements AutoCloseable {
     private final BootCheck boot;
     private volatile @Nullable VirtualIps virtualIps;
     private final TrafficHandover handover = new TrafficHandover();
-    private Runnable rejectNewConnections = () -> {};
 
     /**
      * Locks and checks the data directory, and selects the datastore. If it throws, nothing is left open.
@@ -341,11 +340,7 @@ final class Server implements AutoCloseable {
         HttpsServer https = listen(
                 certificates, certificateManager.servingKeys(), revocations.guard(supervisor.auditedBy(api::audited)));
         revocations.enforceOn(https);
-        rejectNewConnections = () -> {
-            https.rejectNew();
-            api.endRemoteWatches();
-        };
-        handover.addEndpoint(() -> store.store().leaderlessSince().isEmpty() && plane.withdrawEndpoint());
+        handover.add(api, () -> store.store().leaderlessSince().isEmpty() && plane.withdrawEndpoint());
         plane.exportMetricsOf(https);
         if (tunnels != null) {
             parts.started("node tunnels", tunnels);
@@ -399,7 +394,7 @@ final class Server implements AutoCloseable {
                         config.controlPlane().apiTls()),
                 endpoint);
         server.start();
-        rejectNewConnections = server::rejectNew;
+        handover.add(server);
         store.onMemberStop(server::rejectNew);
         parts.started("HTTPS listener", () -> server.stop(DRAIN));
         return server;
@@ -575,9 +570,9 @@ final class Server implements AutoCloseable {
         return store;
     }
 
-    /** Frees the API port, tells clients to reconnect, and ends their watches. Other in-flight requests continue. */
+    /** Frees the API port. In-flight requests continue. */
     void rejectNewConnections() {
-        rejectNewConnections.run();
+        handover.rejectNewConnections();
     }
 
     /** Stops the components in reverse order. Containers keep running. */
@@ -591,7 +586,6 @@ final class Server implements AutoCloseable {
         // Components wait for their threads to exit, which an interrupt would prevent.
         boolean wasInterrupted = Thread.interrupted();
         handover.run();
-        rejectNewConnections();
         temporaryListener.close();
         stopComponents();
         if (wasInterrupted) {

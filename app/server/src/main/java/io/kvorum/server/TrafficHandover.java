@@ -1,9 +1,12 @@
 package io.kvorum.server;
 
+import io.kvorum.apiserver.ApiServer;
+import io.kvorum.http.HttpsServer;
 import io.kvorum.kubelet.Kubelet;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.server.node.NodeShutdown;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +17,13 @@ final class TrafficHandover {
 
     private @Nullable Kubelet kubelet;
     private @Nullable VirtualIps virtualIps;
+    private @Nullable HttpsServer listener;
+    private @Nullable ApiServer api;
     private BooleanSupplier withdrawEndpoint = () -> false;
+
+    void add(HttpsServer started) {
+        listener = started;
+    }
 
     void add(Kubelet started) {
         kubelet = started;
@@ -25,13 +34,15 @@ final class TrafficHandover {
     }
 
     /** @param withdraw removes this server from the Service {@code kubernetes}, and returns true if other servers remain in it */
-    void addEndpoint(BooleanSupplier withdraw) {
+    void add(ApiServer started, BooleanSupplier withdraw) {
+        api = started;
         withdrawEndpoint = withdraw;
     }
 
-    /** A step that fails, for example because the datastore has stopped, is logged, and the stop continues. */
+    /** Runs the steps from the last to the first. One that fails, for example because the datastore has stopped, is logged, and the stop continues. */
     void run() {
         try (var steps = new ShutdownStack()) {
+            steps.started("API clients", this::rejectNewConnections);
             steps.started("API endpoint", this::leaveEndpoints);
             steps.started("standby and virtual IPs", this::startStandby);
         }
@@ -51,5 +62,11 @@ final class TrafficHandover {
         if (withdrawEndpoint.getAsBoolean()) {
             Thread.sleep(ENDPOINT_REMOVAL);
         }
+    }
+
+    /** Frees the API port, tells clients to reconnect, and ends their watches. Other in-flight requests continue. */
+    void rejectNewConnections() {
+        Optional.ofNullable(listener).ifPresent(HttpsServer::rejectNew);
+        Optional.ofNullable(api).ifPresent(ApiServer::endRemoteWatches);
     }
 }

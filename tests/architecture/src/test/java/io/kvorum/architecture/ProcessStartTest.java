@@ -20,6 +20,8 @@ class ProcessStartTest {
                 .containsExactlyInAnyOrder(
                         // They supervise a long-running process.
                         "Containerd.java",
+                        "ContainerdProcess.java",
+                        "Watchdog.java",
                         "PodFreeze.java",
                         "KillConformance.java",
                         // etcdctl runs the user's command without a deadline, and passes its output through.

@@ -82,7 +82,9 @@ final class CustomDnsWatch implements Supplier<CustomDns>, AutoCloseable {
     /** Returns the data of both ConfigMaps. */
     synchronized SortedMap<String, String> files() {
         SortedMap<String, String> all = new TreeMap<>();
-        data.values().forEach(all::putAll);
+        for (SortedMap<String, String> each : data.values()) {
+all.putAll(each);
+}
         return all;
     }
 

@@ -207,7 +207,7 @@ public final class Standby {
                 LOG.atInfo().log("the standby serves until this node starts again");
             } else {
                 LOG.atWarn()
-                        .addKeyValue("log", files.log())
+                        .addKeyValue("file", files.log())
                         .log("the standby has not started, so the DNS lookups of this node's pods may fail");
             }
         }
