@@ -24,6 +24,7 @@ public final class Logging {
     /** Libraries whose INFO messages are of no use to operators. */
     private static final List<String> QUIET = List.of(
             "org.eclipse.jetty",
+            "io.kvorum.http.JettyListener", // Jetty logs under the name of its connector class.
             "io.netty",
             "io.grpc",
             "com.alipay.sofa",
