@@ -1,15 +1,11 @@
 package io.kvorum.controlplane;
 
-import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.membership.ApiServerAddresses;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** This server's entry among the endpoints of the Service {@code kubernetes}. Thread-safe. */
 final class OwnEndpoint implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(OwnEndpoint.class);
 
     private final ApiServerAddresses servers;
     private final String address;
@@ -28,19 +24,14 @@ final class OwnEndpoint implements AutoCloseable {
         return servers.all().stream().filter(other -> !other.equals(address)).toList();
     }
 
-    /** Returns false if there is no other server, or the endpoints could not be written. */
+    /** Returns false if there is no other server. */
     boolean withdraw(Runnable updateEndpoints) {
         if (otherServers().isEmpty()) {
             return false;
         }
         close();
-        try {
-            updateEndpoints.run();
-            return true;
-        } catch (ApiException e) {
-            LOG.atDebug().setCause(e).log("failed to remove this server's endpoint; another server will");
-            return false;
-        }
+        updateEndpoints.run();
+        return true;
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.kvorum.cli.process;
+package io.kvorum.server.node;
 
 import io.kvorum.model.task.Threads;
 import io.kvorum.network.standby.StandbyProcess;
