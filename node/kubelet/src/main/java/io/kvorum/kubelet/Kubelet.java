@@ -256,7 +256,7 @@ public final class Kubelet implements AutoCloseable {
 
     @Override
     public void close() {
-parts.started("standby", this::handOver);
-parts.close();
+        parts.started("standby", this::handOver);
+        parts.close();
     }
 }

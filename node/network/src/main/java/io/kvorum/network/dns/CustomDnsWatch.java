@@ -83,8 +83,8 @@ final class CustomDnsWatch implements Supplier<CustomDns>, AutoCloseable {
     synchronized SortedMap<String, String> files() {
         SortedMap<String, String> all = new TreeMap<>();
         for (SortedMap<String, String> each : data.values()) {
-all.putAll(each);
-}
+            all.putAll(each);
+        }
         return all;
     }
 
