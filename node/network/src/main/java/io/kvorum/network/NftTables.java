@@ -22,7 +22,8 @@ public final class NftTables {
         }
     }
 
-    private static String inFamily(IpFamily family, String script) {
+    /** Converts a script as {@link #load} does. */
+    public static String inFamily(IpFamily family, String script) {
         return family == IpFamily.IPV4
                 ? script
                 : KEYWORD.matcher(script).replaceAll("ip6").replace("ipv4_addr", "ipv6_addr");

@@ -1,7 +1,10 @@
 package io.kvorum.kubelet.containerd;
 
+import io.kvorum.files.Directories;
+import io.kvorum.files.PidFile;
 import io.kvorum.model.Sha256;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -76,10 +79,11 @@ record ContainerdProcess(ContainerdSettings settings) {
     }
 
     private static Stream<Path> entries(Path directory) {
-        return Stream.ofNullable(directory.toFile().list())
-                .flatMap(Stream::of)
-                .sorted()
-                .map(directory::resolve);
+        try {
+            return Directories.names(directory).stream().map(directory::resolve);
+        } catch (IOException | UncheckedIOException _) {
+            return Stream.empty();
+        }
     }
 
     void save(long pid, String fingerprint) throws IOException {
@@ -87,15 +91,9 @@ record ContainerdProcess(ContainerdSettings settings) {
         Files.writeString(fingerprintFile(), pid + " " + fingerprint);
     }
 
-    /** Finds the containerd of a previous start, also with another data directory. Checks the command line, because the PID may have been reused. */
+    /** Finds the containerd of a previous start, also with another data directory. */
     Optional<ProcessHandle> find() {
-        try {
-            long pid = Long.parseLong(Files.readString(pidFile()).strip());
-            String words = Files.readString(Path.of("/proc/" + pid + "/cmdline"));
-            return words.contains("/etc/containerd/config.toml") ? ProcessHandle.of(pid) : Optional.empty();
-        } catch (IOException | NumberFormatException none) {
-            return Optional.empty();
-        }
+        return new PidFile(pidFile(), "/etc/containerd/config.toml").process();
     }
 
     /** Returns true if the process runs the content of the selected binary with these inputs, and its database has not been deleted. */

@@ -42,7 +42,7 @@ public record StandbyRules(IpFamily family) {
     /** Creates the chains, and sends new DNS queries to the standby if it has a DNS server. */
     public void create(boolean hasDns) {
         String server = DnsConfig.localAddress(family);
-        String script = emptyChains();
+        String script = addChains() + chain(QUERIES, List.of()) + chain(RESPONSES, List.of());
         if (hasDns) {
             script += chain(
                     QUERIES,
@@ -77,21 +77,7 @@ public record StandbyRules(IpFamily family) {
      * @param isHung true to reset the open connections to this node's API server
      */
     public void routeApi(ApiRoutes routes, int kubeletPort, boolean isHung) {
-        List<InetSocketAddress> servers = inFamily(routes.otherServers());
-        List<String> forwarding = new ArrayList<>();
-        for (InetSocketAddress listener : inFamily(routes.listeners())) {
-            for (int i = 0; i < servers.size(); i++) {
-                int left = servers.size() - i;
-                forwarding.add("ip daddr %s tcp dport %d %s%s dnat to %s:%d"
-                        .formatted(
-                                listener.getHostString(),
-                                listener.getPort(),
-                                left == 1 ? "" : "numgen random mod %d == 0 ".formatted(left),
-                                NftTableBuilder.MARK,
-                                UrlHost.of(servers.get(i).getHostString()),
-                                servers.get(i).getPort()));
-            }
-        }
+        List<String> forwarding = forwarding(routes, listeners(routes));
         List<String> refusals = new ArrayList<>();
         if (!routes.ownPorts().isEmpty() && !routes.otherServers().isEmpty()) {
             refusals.add("ip dscp %d tcp dport %d reject with tcp reset".formatted(NodeProber.DSCP, kubeletPort));
@@ -102,6 +88,39 @@ public record StandbyRules(IpFamily family) {
         NftTables.load(
                 family,
                 chain(API + "-prerouting", forwarding) + chain(API + "-output", forwarding) + chain(INPUT, refusals));
+    }
+
+    /** Returns the script that forwards new API connections, also those to this node's own address, until {@link #routeApi} replaces it. */
+    public String afterCrash(ApiRoutes routes) {
+        Stream<String> own = routes.ownPorts().stream().map(port -> "fib daddr type local tcp dport " + port);
+        return NftTables.inFamily(
+                family,
+                addChains()
+                        + chain(API + "-prerouting", forwarding(routes, Stream.concat(listeners(routes), own)))
+                        + chain(API + "-output", forwarding(routes, listeners(routes))));
+    }
+
+    private Stream<String> listeners(ApiRoutes routes) {
+        return inFamily(routes.listeners()).stream()
+                .map(each -> "ip daddr %s tcp dport %d".formatted(each.getHostString(), each.getPort()));
+    }
+
+    private List<String> forwarding(ApiRoutes routes, Stream<String> matches) {
+        List<InetSocketAddress> servers = inFamily(routes.otherServers());
+        List<String> rules = new ArrayList<>();
+        for (String match : matches.toList()) {
+            for (int i = 0; i < servers.size(); i++) {
+                int left = servers.size() - i;
+                rules.add("%s %s%s dnat to %s:%d"
+                        .formatted(
+                                match,
+                                left == 1 ? "" : "numgen random mod %d == 0 ".formatted(left),
+                                NftTableBuilder.MARK,
+                                UrlHost.of(servers.get(i).getHostString()),
+                                servers.get(i).getPort()));
+            }
+        }
+        return rules;
     }
 
     private List<InetSocketAddress> inFamily(List<InetSocketAddress> all) {
@@ -125,9 +144,9 @@ public record StandbyRules(IpFamily family) {
         if (ServiceProxy.hasRules(family)) {
             NftTables.load(
                     family,
-                    emptyChains()
+                    addChains()
                             + HOOKS.keySet().stream()
-                                    .map(name -> command("delete chain", name))
+                                    .map(name -> chain(name, List.of()) + command("delete chain", name))
                                     .collect(Collectors.joining()));
         }
     }
@@ -137,11 +156,10 @@ public record StandbyRules(IpFamily family) {
         return NftTables.hasChain(family, NftScript.TABLE, INPUT);
     }
 
-    private static String emptyChains() {
+    private static String addChains() {
         return HOOKS.entrySet().stream()
-                .map(hook ->
-                        command("add chain", "%s { type %s; policy accept; }".formatted(hook.getKey(), hook.getValue()))
-                                + chain(hook.getKey(), List.of()))
+                .map(hook -> command(
+                        "add chain", "%s { type %s; policy accept; }".formatted(hook.getKey(), hook.getValue())))
                 .collect(Collectors.joining());
     }
 

@@ -5,6 +5,7 @@ import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.StandbyState;
+import io.kvorum.network.proxy.ApiRoutes;
 import io.kvorum.network.proxy.StandbyRules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +81,8 @@ public final class Standby {
 
     /** This and the following fields are guarded by this object. */
     private @Nullable Watchdog watchdog;
+
+    private @Nullable String shell;
 
     private long pausedAtNanos = System.nanoTime() - OVERLOAD_PERIOD.toNanos();
     private long overloadedAtNanos = pausedAtNanos;
@@ -147,12 +150,8 @@ public final class Standby {
             endProcess();
         }
         if (watchdog == null || !watchdog.isAlive()) {
-            watchdog = new Watchdog(
-                    Stream.concat(
-                                    config.command().stream(),
-                                    Stream.of(config.directory().toString()))
-                            .toList(),
-                    files.log());
+            shell = shell == null ? Watchdog.findShell() : shell;
+            watchdog = new Watchdog(shell, config.command(), files);
         }
         watchdog.beat(now - overloadedAtNanos < OVERLOAD_PERIOD.toNanos() ? OVERLOAD_TIMEOUT : TIMEOUT);
     }
@@ -183,7 +182,17 @@ public final class Standby {
             StandbyProcess.save(config, phase == Phase.ARMED, state);
             parts.forEach(part -> part.accept(state));
             AtomicFile.write(files.state(), state.text(), "rw-------");
+            AtomicFile.write(
+                    files.crashRules(), phase == Phase.ARMED ? crashRules(ApiRoutes.read(state)) : "", "rw-------");
         }
+    }
+
+    private String crashRules(ApiRoutes routes) {
+        return routes.otherServers().isEmpty()
+                ? ""
+                : config.families().stream()
+                        .map(family -> new StandbyRules(family).afterCrash(routes))
+                        .collect(Collectors.joining());
     }
 
     /** Starts the standby, because this process stops. Returns true once it serves; further calls return the same result. */

@@ -1,5 +1,6 @@
 package io.kvorum.network.standby;
 
+import io.kvorum.files.PidFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,16 +31,13 @@ record StandbyFiles(Path directory) {
         return directory.resolve("log");
     }
 
-    /** Checks the command line too, because the PID may have been reused. */
+    /** The rules that the watchdog loads after a crash, before it starts the standby. */
+    Path crashRules() {
+        return directory.resolve("crash.nft");
+    }
+
     Optional<ProcessHandle> process() {
-        try {
-            long pid = Long.parseLong(Files.readString(pid()));
-            return Files.readString(Path.of("/proc/" + pid + "/cmdline")).contains(directory.toString())
-                    ? ProcessHandle.of(pid)
-                    : Optional.empty();
-        } catch (IOException | NumberFormatException _) {
-            return Optional.empty();
-        }
+        return new PidFile(pid(), directory.toString()).process();
     }
 
     void markEnded() throws IOException {

@@ -99,9 +99,9 @@ public final class StandbyProcess {
         Applied applied = null;
         int generation = 0;
         do {
-            if (applied != null
-                    && generation != (generation = RuleCounter.generation())
-                    && !rules.stream().allMatch(StandbyRules::exist)) {
+            int checked = generation;
+            generation = RuleCounter.generation();
+            if (applied != null && generation != checked && !rules.stream().allMatch(StandbyRules::exist)) {
                 LOG.atInfo().log("the standby ends, because its rules were replaced");
                 return false;
             }

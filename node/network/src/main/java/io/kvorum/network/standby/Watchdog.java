@@ -4,7 +4,6 @@ import io.kvorum.process.Command;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -14,10 +13,13 @@ import java.util.Set;
  * thread-safe.
  */
 final class Watchdog {
-    /** Each line of input is the timeout for the next one, in seconds. A standby is started again unless it succeeds or gets SIGTERM. */
-    private static final String SCRIPT = "t=5; while read -r -t \"$t\" t; do :; done; "
-            + "for _ in 1 2 3 4 5; do \"$@\" </dev/null; case $? in 0 | 143) exit; esac; sleep 1; done";
-
+    /**
+     * Each line of input is the timeout for the next one, in seconds. The first argument has the rules to load at the end of the input. A
+     * standby is started again unless it succeeds or gets SIGTERM.
+     */
+    private static final String SCRIPT =
+            "t=5; while read -r -t \"$t\" t; do :; done; read -r -t 0 t && [ -s \"$1\" ] && nft -f \"$1\"; shift; "
+                    + "for _ in 1 2 3 4 5; do \"$@\" </dev/null; case $? in 0 | 143) exit; esac; sleep 1; done";
     /** The rest of the environment can have secrets. */
     private static final Set<String> VARIABLES =
             Set.of("PATH", "JAVA_HOME", "KVORUM_JAVA_HOME", "LC_ALL", "MALLOC_ARENA_MAX");
@@ -26,18 +28,25 @@ final class Watchdog {
 
     private final Process shell;
 
-    Watchdog(List<String> standby, Path log) throws IOException {
-        var builder = new ProcessBuilder("setsid", findShell(), "-c", SCRIPT, "kvorum-watchdog")
+    Watchdog(String shellName, List<String> standby, StandbyFiles files) throws IOException {
+        var builder = new ProcessBuilder(
+                        "setsid",
+                        shellName,
+                        "-c",
+                        SCRIPT,
+                        "kvorum-watchdog",
+                        files.crashRules().toString())
                 .directory(new File("/"))
                 .redirectErrorStream(true)
-                .redirectOutput(log.toFile());
+                .redirectOutput(files.log().toFile());
         builder.command().addAll(standby);
+        builder.command().add(files.directory().toString());
         builder.environment().keySet().retainAll(VARIABLES);
         shell = builder.start();
     }
 
     /** BusyBox's sh has the timeout of {@code read}, but dash does not. */
-    private static String findShell() throws IOException {
+    static String findShell() throws IOException {
         for (String name : List.of("sh", "bash")) {
             if (new Command(List.of("env", name, "-c", "read -r -t 20 _"), "\n", DEADLINE)
                     .run()

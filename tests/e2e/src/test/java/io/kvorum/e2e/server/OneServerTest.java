@@ -469,6 +469,11 @@ class OneServerTest {
         String container = server.kubectl("get", "pod/resolver", "-o", "jsonpath={..containerID}")
                 .replace("containerd://", "");
 
+        List<String> watch = Distribution.command("kubectl", "get", "--raw=/api/v1/namespaces?watch=1");
+        watch.addAll(0, List.of("sh", "-c", "\"$@\"; echo exit $?", "sh"));
+        lab.spawn("h1", "watch", watch);
+        Await.until("the watch", SOON, () -> lab.log("h1", "watch").contains("kube-system"));
+
         server.kill("TERM");
         Await.until("the end of the process", Duration.ofSeconds(30), () -> !server.isRunning(), server::log);
 
@@ -480,6 +485,14 @@ class OneServerTest {
                         "nslookup",
                         "kubernetes.default.svc.cluster.local"))
                 .contains("10.43.0.1\n");
+        assertThat(lab.log("h1", "watch")).as("the watch ends without an error").endsWith("exit 0\n");
+
+        server.start();
+        Await.until("the metrics API", SOON, () -> {
+            Shell.Outcome response = server.tryKubectl("get", "--raw=/apis/metrics.k8s.io/v1beta1");
+            assertThat(response.toString()).doesNotContain("NotFound");
+            return response.exitCode() == 0;
+        });
     }
 
     private static long resourceVersion(String object) {

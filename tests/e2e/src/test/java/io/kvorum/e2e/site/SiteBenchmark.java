@@ -55,13 +55,20 @@ class SiteBenchmark {
             new NetworkDrill("dhcp-udp", NetworkDrills::nodeRebootsWhileADeviceSends),
             new NetworkDrill("dhcp-agent", NetworkDrills::addressOfAnAgentChanges));
 
-    private record RestartDrill(String name, Consumer<RestartDrills> steps) {}
+    private record RestartDrill(String name, int runs, Consumer<RestartDrills> steps) {
+        RestartDrill(String name, Consumer<RestartDrills> steps) {
+            this(name, RUNS, steps);
+        }
+    }
+
+    /** A lost request is rare, so these drills run more often. */
+    private static final int ROLLING_RUNS = RUNS < 3 ? RUNS : Math.max(RUNS, 10);
 
     /** The first one runs before the other servers join. */
     private static final List<RestartDrill> RESTART_DRILLS = List.of(
             new RestartDrill("restart-alone", RestartDrills::singleServerStops),
-            new RestartDrill("restart-rolling", RestartDrills::allRestart),
-            new RestartDrill("restart-upgrade", RestartDrills::allUpgrade),
+            new RestartDrill("restart-rolling", ROLLING_RUNS, RestartDrills::allRestart),
+            new RestartDrill("restart-upgrade", ROLLING_RUNS, RestartDrills::allUpgrade),
             new RestartDrill("restart-containerd", RestartDrills::containerdIsReplaced),
             new RestartDrill("restart-stop", RestartDrills::holderStops),
             new RestartDrill("restart-kill", RestartDrills::holderIsKilled),
@@ -152,8 +159,12 @@ class SiteBenchmark {
         }
         try (var traffic = new Traffic(lab, site, hosts)) {
             var steps = new RestartDrills(lab, site, traffic, table, reason -> report("restart", reason));
-            for (int run = 1; run <= RUNS; run++) {
-                drills.forEach(drill -> drill.steps().accept(steps));
+            for (int run = 1; run <= ROLLING_RUNS; run++) {
+                for (RestartDrill drill : drills) {
+                    if (run <= drill.runs()) {
+                        drill.steps().accept(steps);
+                    }
+                }
             }
         }
     }
