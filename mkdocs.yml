@@ -64,6 +64,7 @@ nav:
   - "Reference: cluster":
       - docs/reference/failover.md
       - docs/reference/restarts.md
+      - docs/reference/sites.md
       - docs/reference/load-balancer.md
       - docs/reference/server-roles.md
       - docs/reference/datastores.md

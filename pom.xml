@@ -69,6 +69,7 @@
     <module>cluster/manifests</module>
     <module>cluster/status</module>
     <module>cluster/notifications</module>
+    <module>cluster/site</module>
     <module>cluster/backups</module>
     <module>cluster/volumes</module>
     <module>app/control-plane</module>
@@ -640,6 +641,11 @@
       <dependency>
         <groupId>io.kvorum</groupId>
         <artifactId>notifications</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kvorum</groupId>
+        <artifactId>site</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -143,18 +143,68 @@ check_host() {
   fi
 }
 
-# Prints what 'k3s check-config' finds, with the fixes. A host with findings may still run a server.
-# The service is named in a variable, because an earlier release would reject a flag.
-check_configuration() {
-  if ! report=$(as_root env ${K3S_DATA_DIR:+K3S_DATA_DIR="$K3S_DATA_DIR"} KVORUM_SERVICE_FILE="$unit" "$bin/k3s" check-config 2>&1); then
-    echo "$report" | grep -Eq '^(ok|missing) ' || fatal "$bin/k3s does not run on this host: $report"
-  fi
+# Sets $report to what 'k3s check-config' finds. The service is named in a variable, because an earlier release would reject a flag.
+run_check() { # BINARY UNIT
+  report=$(as_root env ${K3S_DATA_DIR:+K3S_DATA_DIR="$K3S_DATA_DIR"} KVORUM_SERVICE_FILE="$2" "$1" check-config 2>&1) ||
+    echo "$report" | grep -Eq '^(ok|missing) '
+}
+
+has_finding() { echo "$report" | grep -Eq "^($1) "; }
+
+# A host with findings may still run a server.
+print_findings() {
   echo "$report" | sed -n -e 's/  */ /g' -e 's/^missing /[WARN]  &/p' -e 's/^warning /[WARN]  /p' \
     -e 's/^error /[ERROR] /p' -e 's/^blocked /[ERROR] /p' >&2
-  if echo "$report" | grep -q '^blocked '; then
-    fatal "$service was not started; correct these findings or acknowledge the settings, then run this again"
-  fi
 }
+
+# Checks a new service, for which there is nothing to protect.
+check_new_service() {
+  [ -z "$is_checked" ] || return 0
+  run_check "$bin/k3s" "$unit" || fatal "$bin/k3s does not run on this host: $report"
+  print_findings
+  ! has_finding blocked || fatal "$service was not started; correct these findings or acknowledge the settings, then run this again"
+}
+
+# Checks the new binary with the new flags and variables, before any file of an installed service is replaced.
+check_change() {
+  [ -e "$unit" ] || return 0
+  stage=$(as_root mktemp -d)
+  trap 'as_root rm -rf "$stage"' EXIT
+  (
+    [ "$init" != systemd ] || [ ! -d "$unit.d" ] || as_root ln -s "$unit.d" "$stage/$service.service.d"
+    init=systemd unit=$stage/$service.service environment=$stage/$service.service.env
+    write_environment
+    write_systemd_unit
+  )
+  if ! run_check "$new" "$stage/$service.service"; then
+    [ "$new" = "$bin/k3s" ] || as_root rm -f "$new"
+    fatal "the new binary does not run on this host, and $service was not changed: $report"
+  fi
+  is_checked=true
+  print_findings
+  has_finding 'error|blocked' || return 0
+  # A tool that starts the service itself may also write the unit itself, as it has before.
+  if { [ "${INSTALL_K3S_SKIP_START:-}" = true ] || [ "${INSTALL_K3S_SKIP_ENABLE:-}" = true ]; } && run_check "$new" "$unit" &&
+    ! has_finding 'error|blocked'; then
+    return 0
+  fi
+  fatal "$service was not changed; correct these findings or acknowledge the settings, then run this again"
+}
+
+# Lets a running service return to its present binary and configuration if it is not healthy afterwards.
+prepare_rollback() {
+  [ -e "$unit" ] && is_running 2>/dev/null || return 0
+  # Release 1.0.0 has not set the script up. A K3s binary has no such header, and K3s could not use the migrated data.
+  if ! as_root test -e "$rollback/rollback.sh" && as_root head -c 4096 "$bin/k3s" | grep -q '^hash=[0-9a-f]*$' &&
+    as_root test -e "$KVORUM_RELEASES_FILE" && [ "$new" != "$bin/k3s" ]; then
+    as_root env ${K3S_DATA_DIR:+K3S_DATA_DIR="$K3S_DATA_DIR"} "$new" node-rollback-setup "$rollback" "$bin/k3s" "$KVORUM_RELEASES_FILE" "$config" 2>/dev/null || true
+  fi
+  if as_root test -e "$rollback/rollback.sh"; then as_root sh "$rollback/rollback.sh" begin && can_roll_back=true; fi
+  return 0
+}
+
+# Succeeds if the service has started with other configuration files than the present ones.
+is_edited() { as_root test -e "$rollback/rollback.sh" && as_root sh "$rollback/rollback.sh" is-edited; }
 
 decide_command() {
   given=$#
@@ -174,7 +224,7 @@ decide_command() {
     *) fatal "K3S_URL must start with https://, but is $K3S_URL" ;;
   esac
   if [ "$command" = agent ] && [ -z "${K3S_URL:-}" ] && ! has_flag --server -s "$@" && [ ! -e /etc/rancher/k3s/config.yaml ] &&
-    [ ! -d /etc/rancher/k3s/config.yaml.d ]; then
+    [ ! -d /etc/rancher/k3s/config.yaml.d ] && [ "${INSTALL_K3S_SKIP_START:-}" != true ] && [ "${INSTALL_K3S_SKIP_ENABLE:-}" != true ]; then
     fatal "an agent needs a server: set K3S_URL, or pass --server https://HOST:6443"
   fi
   hide_secrets "$@"
@@ -273,6 +323,10 @@ decide_places() {
   case $type in
     *[!a-z-]*) fatal "INSTALL_K3S_TYPE must be exec or notify, not $type" ;;
   esac
+  export KVORUM_RELEASES_FILE="${environment%.env}.releases"
+  rollback=${K3S_DATA_DIR:-/var/lib/rancher/k3s}/rollback/$service
+  config=${K3S_CONFIG_FILE:-/etc/rancher/k3s/config.yaml}
+  new=$bin/k3s is_checked='' can_roll_back=''
   before=$(fingerprint)
 }
 
@@ -360,7 +414,8 @@ verify_checksums() {
   esac
 }
 
-install_program() {
+# Sets $new to the binary to install.
+download_program() {
   if [ "${INSTALL_K3S_SKIP_DOWNLOAD:-}" = true ] || [ "${INSTALL_K3S_SKIP_DOWNLOAD:-}" = binary ] ||
     [ "${INSTALL_K3S_BIN_DIR_READ_ONLY:-}" = true ]; then
     as_root test -x "$bin/k3s" || fatal "$bin/k3s does not exist, and INSTALL_K3S_SKIP_DOWNLOAD or INSTALL_K3S_BIN_DIR_READ_ONLY prevents the download"
@@ -384,6 +439,7 @@ install_program() {
   as_root sh -c 'for other in "$0"/.k3s.new*; do [ "$other" = "$1" ] || rm -f "$other"; done' "$bin" "$new"
   if has_checksum "$bin/k3s"; then
     info "$bin/k3s is already at this version"
+    new=$bin/k3s
     return
   fi
   has_checksum "$new" || download "$releases/download/$version/k3s$suffix" "$new"
@@ -392,6 +448,10 @@ install_program() {
     fatal "the download is incomplete or damaged: its SHA-256 is not $wanted; try again"
   fi
   as_root chmod 755 "$new"
+}
+
+install_program() {
+  [ "$new" != "$bin/k3s" ] || return 0
   # A power loss must not leave an empty file under the binary's name.
   sync
   as_root mv -f "$new" "$bin/k3s"
@@ -419,7 +479,6 @@ write_file() {
 # Values may contain any character. Only root can read the file.
 write_environment() {
   as_root mkdir -p "$(dirname "$environment")"
-  write_releases
   names=$(awk 'BEGIN {
     for (name in ENVIRON)
       if (name ~ /^(K3S_|CONTAINERD_)[A-Za-z0-9_]*$/ || (name ~ /^KVORUM_(RELEASES_FILE|HIDDEN_FLAGS|NOTIFY_URL|HEARTBEAT_URL|SITE_NAME|ACKNOWLEDGE_UNSUPPORTED)$/ && ENVIRON[name] != "") || name ~ /^(HTTP|HTTPS|NO)_PROXY$/ || name ~ /^(http|https|no)_proxy$/) print name
@@ -440,15 +499,14 @@ write_environment() {
   done | write_file 600 "$environment"
 }
 
-# Records the release URL for upgrade Plans. In the environment file, a changed URL would restart the service.
+# Records the release URL for upgrades. In the environment file, a changed URL would restart the service.
 write_releases() {
-  export KVORUM_RELEASES_FILE="${environment%.env}.releases"
   releases=${GITHUB_URL:-$DEFAULT_RELEASES}
   [ -z "$releases" ] || echo "$releases" | write_file 600 "$KVORUM_RELEASES_FILE"
 }
 
 write_systemd_unit() {
-  as_root mkdir -p "$systemd" "$systemd/$service.service.d"
+  as_root mkdir -p "${unit%/*}" "$unit.d"
   write_file 644 "$unit" <<UNIT
 [Unit]
 Description=Kvorum, a highly available Kubernetes for the edge
@@ -516,6 +574,7 @@ depend() {
 
 start_pre() {
   modprobe -qa br_netfilter overlay vxlan || true
+  [ ! -e '$rollback/rollback.sh' ] || sh '$rollback/rollback.sh' start >>/var/log/$service.log 2>&1 || true
 }
 UNIT
   write_file 644 "/etc/logrotate.d/$service" <<UNIT
@@ -576,8 +635,9 @@ start_service() {
     as_root rc-update -q add "$service" default
   fi
   [ "${INSTALL_K3S_SKIP_START:-}" != true ] || return 0
-  check_configuration
-  if [ "$before" = "$(fingerprint)" ] && [ "${INSTALL_K3S_FORCE_RESTART:-}" != true ] && is_running; then
+  check_new_service
+  if [ "$before" = "$(fingerprint)" ] && [ "${INSTALL_K3S_FORCE_RESTART:-}" != true ] && is_running && ! is_edited; then
+    [ -z "$can_roll_back" ] || as_root rm -f "$rollback/requested"
     info "nothing changed; $service was not restarted"
     return 0
   fi
@@ -586,13 +646,20 @@ start_service() {
     as_root systemctl daemon-reload
     if ! as_root systemctl restart "$service"; then
       as_root journalctl -q -o cat -n 3 "_SYSTEMD_UNIT=$service.service" >&2 || true
+      if [ -n "$can_roll_back" ] && as_root sh "$rollback/rollback.sh" return "the service did not start"; then
+        as_root timeout 600 systemctl start "$service" || true
+        fatal "$service did not start, and has returned to its previous release and configuration; see: journalctl -u $service"
+      fi
       fatal "$service did not start; see: systemctl status $service; journalctl -u $service"
     fi
   else
     as_root rc-service "$service" restart
   fi
+  if [ -n "$can_roll_back" ] && as_root test -e "$rollback/returned"; then
+    fatal "$service has returned to its previous release and configuration, because $(as_root cat "$rollback/returned")"
+  fi
   # The service manager does not wait for an agent.
-  if [ "$command" = agent ] && echo "$report" | grep -q '^error '; then
+  if [ "$command" = agent ] && has_finding error; then
     fatal "$service cannot run with this configuration; correct the errors above, then run this again"
   fi
   tell_what_to_type
@@ -601,7 +668,11 @@ start_service() {
 # The suggested command needs sudo if the kubeconfig is readable only by root and the user ran this script with sudo.
 tell_what_to_type() {
   kubeconfig=/etc/rancher/k3s/k3s.yaml
-  [ "$command" = server ] && [ -e "$kubeconfig" ] || return 0
+  [ "$command" = server ] || return 0
+  if [ ! -e "$kubeconfig" ]; then
+    [ "$init" != systemd ] || systemctl show -p StatusText "$service" | sed -n "s/^StatusText=\(..*\)/[INFO]  $service is \1/p"
+    return 0
+  fi
   if [ -r "$kubeconfig" ] && [ -z "${SUDO_USER:-}" ]; then as=; else as='sudo '; fi
   info "$service is running; to list the nodes, run: ${as}k3s kubectl get nodes"
 }
@@ -615,9 +686,13 @@ decide_command "$@"
 decide_places
 check_host
 store_release_key
+download_program
+check_change
+prepare_rollback
 install_program
 link_tools
 write_environment
+write_releases
 if [ "$init" = systemd ]; then write_systemd_unit; else write_openrc_unit; fi
 write_removers
 install_selinux_module

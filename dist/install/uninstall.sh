@@ -21,7 +21,8 @@ command -v rc-update >/dev/null 2>&1 && rc-update -q delete "$service" default 2
 "$bin/k3s-killall.sh"
 rm -f "$systemd/$service.service" "$environment" "${environment%.env}.releases"
 rm -f "/etc/init.d/$service" "/etc/logrotate.d/$service" "/var/log/$service.log"
-rm -rf "$systemd/$service.service.d"
+rm -rf "$systemd/$service.service.d" "$data/rollback/$service" "$bin/.$service.kept".*
+rmdir "$data/rollback" 2>/dev/null
 ! command -v systemctl >/dev/null 2>&1 || systemctl daemon-reload 2>/dev/null
 
 # Another Kvorum service still needs the remaining files.

@@ -45,9 +45,9 @@ final class AgentCommand implements Callable<Integer> {
             return 0;
         }
         Settings settings = NodeSettings.read(OptionTable.agent(), arguments);
-        new NodeProcess(settings, AgentCommand.class).run(false, host -> {
-            AgentConfig config = AgentConfigReader.read(settings, host);
-            return (tasks, stopRequest, watch) -> Agent.start(config, tasks, stopRequest, watch::restart);
+        new NodeProcess(settings, AgentCommand.class).run(false, context -> {
+            AgentConfig config = AgentConfigReader.read(settings, context.host());
+            return (tasks, stopRequest, _) -> Agent.start(config, tasks, stopRequest, context);
         });
         return 0;
     }

@@ -3,6 +3,8 @@ package io.kvorum.cli;
 import io.kvorum.cli.backup.BackupCommand;
 import io.kvorum.cli.doctor.DoctorCommand;
 import io.kvorum.cli.options.ConfiguredDefaults;
+import io.kvorum.cli.site.SiteCommand;
+import io.kvorum.cli.site.UpgradeCommand;
 import io.kvorum.cli.snapshot.SnapshotArguments;
 import io.kvorum.cli.snapshot.SnapshotCommand;
 import io.kvorum.cli.status.StatusCommand;
@@ -95,6 +97,8 @@ public final class Main implements Runnable {
         commands.put("status", StatusCommand.class);
         commands.put("doctor", DoctorCommand.class);
         commands.put("notify", NotifyCommand.class);
+        commands.put("site", SiteCommand.class);
+        commands.put("upgrade", UpgradeCommand.class);
         commands.put("token", TokenCommand.class);
         commands.put("node", NodeCommand.class);
         commands.put("certificate", CertificateCommand.class);

@@ -14,6 +14,8 @@ import io.kvorum.server.config.ServerOptions;
 import io.kvorum.server.config.Settings;
 import io.kvorum.server.host.HostRecord;
 import io.kvorum.server.host.LocalHost;
+import io.kvorum.server.site.NodeContext;
+import io.kvorum.server.site.SiteEntry;
 import io.kvorum.server.store.ServerReset;
 import java.io.PrintWriter;
 import java.time.InstantSource;
@@ -59,9 +61,20 @@ final class ServerCommand implements Callable<Integer> {
         if (settings.isOn(ServerOptions.CLUSTER_RESET)) {
             reset(settings);
         } else {
-            new NodeProcess(settings, ServerCommand.class).run(true, host -> {
-                ServerConfig config = ServerConfigReader.read(settings, host);
-                return (tasks, _, watch) -> new ServerProcess(config, tasks, watch);
+            var process = new NodeProcess(settings, ServerCommand.class);
+            process.run(true, given -> {
+                NodeContext context = given.with(given.currentSettings());
+                ServerConfig config = ServerConfigReader.read(context.settings(), context.host());
+                return (tasks, _, watch) -> {
+                    NodeContext complete = new SiteEntry(context, process::reportSearch).complete(config);
+                    return new ServerProcess(
+                            complete.equals(context) && config.site().expectedServers() == 0
+                                    ? config
+                                    : ServerConfigReader.read(complete.settings(), complete.host()),
+                            tasks,
+                            watch,
+                            complete);
+                };
             });
         }
         return 0;

@@ -89,7 +89,11 @@ public final class ControlPlane {
     public EmbeddedStoreStartup.Opened openStore(
             ServerCertificates.Names names, MemberIdentity member, StoreOrigin origin) {
         return EmbeddedStoreStartup.start(
-                settings, EmbeddedStoreStartup.log(settings, certificates, names, member, origin), parts, clock);
+                settings,
+                EmbeddedStoreStartup.log(settings, certificates, names, member, origin),
+                parts,
+                () -> false,
+                clock);
     }
 
     /**

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,8 +56,14 @@ public final class EmbeddedStoreStartup {
     }
 
     /** Starts a member that serves, and adds it to the stack. */
-    public static Opened start(ControlPlaneSettings settings, JRaftLog log, ShutdownStack parts, InstantSource clock) {
+    public static Opened start(
+            ControlPlaneSettings settings,
+            JRaftLog log,
+            ShutdownStack parts,
+            BooleanSupplier holdsVersion,
+            InstantSource clock) {
         Opened opened = start(settings, log, clock);
+        opened.store().clusterVersion().holdWhile(holdsVersion);
         parts.started("store", opened.store()).clusterVersion().start();
         return opened;
     }

@@ -44,6 +44,8 @@ import io.kvorum.server.node.NodeShutdown;
 import io.kvorum.server.node.RegistryMirrorStartup;
 import io.kvorum.server.node.ResolvConfFiles;
 import io.kvorum.server.node.RuntimeStartup;
+import io.kvorum.server.site.NodeContext;
+import io.kvorum.server.site.NodeRollouts;
 import io.kvorum.serverconnection.balancer.BalancerConfig;
 import io.kvorum.serverconnection.balancer.LoadBalancer;
 import io.kvorum.serverconnection.balancer.PingCheck;
@@ -61,7 +63,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,14 +98,14 @@ public final class Agent implements RunningNode {
      * Starts all components. Returns when the node runs pods, or after a timeout if no server responds; the node then keeps retrying.
      *
      * @param asked opens when the node must stop, which also cancels waiting for servers
-     * @param restart makes the process start another agent, for the given reason; must not block
+     *
      * @throws OperatorError if startup fails; nothing is left running
      */
     public static Agent start(
-            AgentConfig config, TaskRegistry taskRegistry, CountDownLatch asked, Consumer<String> restart) {
+            AgentConfig config, TaskRegistry taskRegistry, CountDownLatch asked, NodeContext context) {
         var agent = new Agent(config, taskRegistry, asked);
         try {
-            agent.startParts(restart);
+            agent.startParts(context);
             return agent;
         } catch (BindFailed | JoinRejected | UncheckedIOException e) {
             agent.close();
@@ -119,7 +120,7 @@ public final class Agent implements RunningNode {
         }
     }
 
-    private void startParts(Consumer<String> restart) throws InterruptedException {
+    private void startParts(NodeContext context) throws InterruptedException {
         parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
         Optional<ClusterSettings> last = NodeBootstrap.lastSettings(config.joiningNode());
         last.ifPresent(known -> config = config.forCluster(known.clusterCidrs()));
@@ -155,7 +156,7 @@ public final class Agent implements RunningNode {
 
         KubeletStartup.Clients clients = clients(servers, credentials, balancer);
         NodeInstance instance =
-                parts.started("node instance", new NodeInstance(host, node.name(), clients.node(), restart));
+                parts.started("node instance", new NodeInstance(host, node.name(), clients.node(), context.restart()));
         instance.confirm(this::rejectStopped);
         Kubelet agent = parts.started(
                 "kubelet", KubeletStartup.start(setup(credentials, settings), clients, runtime, taskRegistry, clock));
@@ -173,10 +174,9 @@ public final class Agent implements RunningNode {
                             agent)
                     .start(parts, runtime);
         }
-        reportProblems(
-                agent,
-                clients.node(),
-                new ServerClient(servers, Trust.forServers(credentials.serverAuthorities(), credentials.kubelet())));
+        var supervisor =
+                new ServerClient(servers, Trust.forServers(credentials.serverAuthorities(), credentials.kubelet()));
+        NodeMonitor monitor = reportProblems(agent, clients.node(), supervisor);
         followServers(
                 clients.proxy(),
                 balancer,
@@ -184,6 +184,7 @@ public final class Agent implements RunningNode {
         parts.started("certificate renewal", new NodeCertificateRenewal(enrolment, credentials))
                 .start();
         awaitReady(agent);
+        new NodeRollouts(context, node.name(), config.dataDir(), monitor, parts).startOnAgent(agent, supervisor);
     }
 
     private KubeletStartup.Clients clients(URI servers, NodeCredentials credentials, @Nullable LoadBalancer balancer) {
@@ -209,7 +210,7 @@ public final class Agent implements RunningNode {
         return parts.started("volume copies", VolumeStartup.onNode(kubelet, client, arbiter));
     }
 
-    private void reportProblems(Kubelet kubelet, KubernetesClient client, ServerClient servers) {
+    private NodeMonitor reportProblems(Kubelet kubelet, KubernetesClient client, ServerClient servers) {
         NodeMonitor monitor = parts.started("node checks", NodeChecks.ofHost(config.dataDir(), config.node()));
         boot.follow(kubelet::hasStartingPods);
         monitor.watch(boot::problems);
@@ -222,6 +223,7 @@ public final class Agent implements RunningNode {
                                 () -> kubelet.findNode(config.node().name()),
                                 new ObjectApi(client)))
                 .start();
+        return monitor;
     }
 
     private void followServers(

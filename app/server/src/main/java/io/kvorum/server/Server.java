@@ -19,17 +19,14 @@ import io.kvorum.datastore.SelectedDatastore;
 import io.kvorum.datastore.StorageVersion;
 import io.kvorum.datastore.StoreGuard;
 import io.kvorum.engine.EmbeddedStore;
-import io.kvorum.helmcontroller.HelmChartController;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;
 import io.kvorum.http.Tls;
 import io.kvorum.http.Tls.ClientCertificates;
 import io.kvorum.kubelet.Kubelet;
-import io.kvorum.manifests.Addons;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.UnreachableMembers;
-import io.kvorum.metrics.MetricsApi;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.health.NodeMonitor;
@@ -51,8 +48,10 @@ import io.kvorum.server.host.NodeInstance;
 import io.kvorum.server.host.ServerPorts;
 import io.kvorum.server.node.ControlPlaneAddresses;
 import io.kvorum.server.node.KubeletStartup;
-import io.kvorum.server.packaged.HelmControllerStartup;
 import io.kvorum.server.packaged.PackagedComponents;
+import io.kvorum.server.site.NodeContext;
+import io.kvorum.server.site.NodeRollouts;
+import io.kvorum.server.site.SiteStartup;
 import io.kvorum.server.store.EmbeddedEtcd;
 import io.kvorum.server.store.ExternalDatastore;
 import io.kvorum.server.store.LiveSiteCheck;
@@ -60,6 +59,7 @@ import io.kvorum.server.store.RemoteEtcd;
 import io.kvorum.server.store.ServerFiles;
 import io.kvorum.server.store.ServerStore;
 import io.kvorum.server.store.StartAttempt;
+import io.kvorum.site.node.Installation;
 import io.kvorum.snapshots.UpgradeSnapshot;
 import io.kvorum.store.LeaderRole;
 import io.kvorum.supervisor.ClusterApi;
@@ -74,8 +74,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -97,7 +95,7 @@ final class Server implements AutoCloseable {
     private final ServerConfig config;
     private final TaskRegistry taskRegistry;
     private final Runnable stopCheck;
-    private final Consumer<String> restart;
+    private final NodeContext context;
     private final HostRecord host;
     private final InstantSource clock = InstantSource.system();
     private final long startNanos = System.nanoTime();
@@ -121,19 +119,18 @@ final class Server implements AutoCloseable {
     /**
      * Locks and checks the data directory, and selects the datastore. If it throws, nothing is left open.
      *
-     * @param restart makes the process create another server, for the given reason; must not block
      * @param portHolder a listener that holds the API port during a restart, and that this server stops; null for none
      */
     Server(
             ServerConfig config,
             TaskRegistry taskRegistry,
             StartAttempt attempt,
-            Consumer<String> restart,
+            NodeContext context,
             @Nullable HttpsServer portHolder) {
         this.config = config;
         this.taskRegistry = taskRegistry;
         this.stopCheck = attempt.stopCheck();
-        this.restart = restart;
+        this.context = context;
         this.host = new HostRecord(config.dataDir(), config.node().address());
         if (portHolder != null) {
             temporaryListener.started("temporary listener", () -> portHolder.stop(Duration.ZERO));
@@ -173,6 +170,9 @@ final class Server implements AutoCloseable {
                 datastore = SelectedDatastore.of(config.datastoreSettings()).orElse(null);
                 store = datastore == null
                         ? new EmbeddedEtcd(config, guard, parts, clock, attempt, host)
+                                .holdingVersionWhile(() -> context.installation()
+                                        .filter(Installation::isOnTrial)
+                                        .isPresent())
                         : new ExternalDatastore(config, datastore, guard, parts, clock);
             }
         } catch (RuntimeException e) {
@@ -201,6 +201,7 @@ final class Server implements AutoCloseable {
                             (EmbeddedStore) store.store(),
                             files,
                             membership,
+                            rollouts(),
                             (keys, endpoint) -> listen(files.certificates(), keys, endpoint));
             awaitAddress.run();
             confirmHost();
@@ -216,6 +217,10 @@ final class Server implements AutoCloseable {
         // Closed first, so that leadership moves before the other components stop.
         parts.started("lead", store::handOverLeadership);
         logProgress("the server is ready");
+    }
+
+    private NodeRollouts rollouts() {
+        return new NodeRollouts(context, config.node().name(), config.dataDir(), monitor, parts);
     }
 
     private boolean createsCluster() {
@@ -250,7 +255,7 @@ final class Server implements AutoCloseable {
                 "node instance's client",
                 client("k3s-supervisor", serving.api(), certificates.live(certificates.supervisor())));
         NodeInstance instance = parts.started(
-                "node instance", new NodeInstance(host, config.node().name(), client, restart));
+                "node instance", new NodeInstance(host, config.node().name(), client, context.restart()));
         instance.confirm(this::rejectStopped);
         return instance::nodeChanged;
     }
@@ -301,6 +306,7 @@ final class Server implements AutoCloseable {
                 .create(api, membership, snapshots, token::password, plane.metrics());
         var volumes = new VolumeService(
                 cluster, api::summaries, VolumeStartup.history(store.store(), files), plane.metrics(), clock);
+        var site = new SiteStartup(config, rollouts(), store.store(), certificates, token::password);
         List<ServerComponent> health = HealthComponents.create(
                 new ServerContext(
                         config,
@@ -310,7 +316,7 @@ final class Server implements AutoCloseable {
                         api,
                         events,
                         snapshots,
-                        List.of(volumes.statusSource(), backups.backups().statusSource()),
+                        List.of(volumes.statusSource(), backups.backups().statusSource(), site.statusSource()),
                         monitor,
                         () -> Optional.ofNullable(virtualIps)
                                 .map(VirtualIps::holdings)
@@ -319,7 +325,12 @@ final class Server implements AutoCloseable {
                         taskRegistry,
                         clock),
                 datastore,
-                volumes::use);
+                status -> {
+                    volumes.use(status);
+                    return List.of(
+                            site.serve(cluster, status::status, clock),
+                            backups.backups().summaries(status::status));
+                });
         health.forEach(this::started);
         ReloadableKeyManager identity = certificates.live(certificates.supervisor());
         NodeRevocations revocations = started(new NodeRevocations(
@@ -336,7 +347,7 @@ final class Server implements AutoCloseable {
         routed.addAll(backups.all());
         Supervisor supervisor = new SupervisorFactory(config, certificates, clock)
                 .of(token::password, api, certificateManager, revocations.names(), tunnels, routed);
-        serveMetrics(certificates, api);
+        new AddonStartup(config, certificates, parts, clock).serveMetrics(api);
         HttpsServer https = listen(
                 certificates, certificateManager.servingKeys(), revocations.guard(supervisor.auditedBy(api::audited)));
         revocations.enforceOn(https);
@@ -349,7 +360,7 @@ final class Server implements AutoCloseable {
         certificateManager.start();
         membership.start();
         health.forEach(ServerComponent::start);
-        return new Serving(api, events, membership, snapshots, certificateManager, revocations, backups, volumes);
+        return new Serving(api, events, membership, snapshots, certificateManager, revocations, backups, volumes, site);
     }
 
     private SecretsEncryption startSecretsEncryption(
@@ -429,8 +440,9 @@ final class Server implements AutoCloseable {
         serving.snapshots().start();
         serving.backups().all().forEach(component -> started(component).start());
         if (config.roles().servesApi()) {
-            startAddons(certificates, serving);
+            new AddonStartup(config, certificates, parts, clock).startManifests(serving);
         }
+        serving.site().follow(kubelet);
     }
 
     private void reportOutages(ServerCertificates certificates, Serving serving, Duration hostSilence) {
@@ -500,28 +512,6 @@ final class Server implements AutoCloseable {
                 && !whileStoreServes(
                         KUBELET_LIMIT, limit -> store.isMigrationPending() || kubelet.awaitRunningPods(limit))) {
             LOG.atWarn().addKeyValue("waited", KUBELET_LIMIT).log("the kubelet is not ready to run pods yet");
-        }
-    }
-
-    private void startAddons(ServerCertificates certificates, Serving serving) {
-        Set<String> disabled = new TreeSet<>(config.disabled());
-        // a manifest with this name installs a replacement for the Helm controller
-        disabled.remove(HelmChartController.NAME);
-        started(new Addons(
-                        config.serverDirectory().resolve("manifests"),
-                        disabled,
-                        new HelmControllerStartup(config).definitions(),
-                        new ClusterApi(serving.api(), certificates.supervisor()),
-                        serving.events(),
-                        clock))
-                .start();
-    }
-
-    private void serveMetrics(ServerCertificates certificates, ApiServer api) {
-        if (!config.disabled().contains(MetricsApi.NAME)) {
-            KubernetesClient client = parts.started(
-                    MetricsApi.NAME, client(MetricsApi.NAME, api, certificates.live(certificates.supervisor())));
-            api.serveToo(MetricsApi.GROUP, MetricsApi.VERSION, new MetricsApi(client, clock));
         }
     }
 

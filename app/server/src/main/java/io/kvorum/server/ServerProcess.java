@@ -7,6 +7,7 @@ import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.raft.MemberDamaged;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.host.HostWatch;
+import io.kvorum.server.site.NodeContext;
 import io.kvorum.server.store.ServerStore;
 import io.kvorum.server.store.StartAttempt;
 import io.kvorum.store.StoreException;
@@ -28,6 +29,7 @@ public final class ServerProcess implements RunningNode {
     private final ServerConfig config;
     private final TaskRegistry tasks;
     private final HostWatch host;
+    private final NodeContext context;
     /** The running server. Empty during a restart, so that the previous server's memory can be collected. */
     private final Queue<Server> running = new ArrayDeque<>(1);
 
@@ -36,7 +38,8 @@ public final class ServerProcess implements RunningNode {
      *
      * @throws OperatorError if startup fails; nothing is left running
      */
-    public ServerProcess(ServerConfig config, TaskRegistry tasks, HostWatch host) {
+    public ServerProcess(ServerConfig config, TaskRegistry tasks, HostWatch host, NodeContext context) {
+        this.context = context;
         this.config = config;
         this.tasks = tasks;
         this.host = host;
@@ -91,7 +94,7 @@ public final class ServerProcess implements RunningNode {
 
     /** Starts a server, and a second one if the etcd member turns out to be damaged, to replace it or report the remedy. */
     private Server start(StartAttempt attempt, @Nullable HttpsServer portHolder) {
-        var next = new Server(config, tasks, attempt, host::restart, portHolder);
+        var next = new Server(config, tasks, attempt, context, portHolder);
         try {
             startComponents(next);
             return next;

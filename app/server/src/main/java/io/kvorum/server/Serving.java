@@ -4,6 +4,7 @@ import io.kvorum.apiserver.ApiServer;
 import io.kvorum.certificates.revocation.NodeRevocations;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.membership.ClusterMembership;
+import io.kvorum.server.site.SiteStartup;
 import io.kvorum.supervisor.ServerComponent;
 import io.kvorum.supervisor.ServingNames;
 import io.kvorum.volumes.VolumeService;
@@ -17,4 +18,5 @@ record Serving(
         ServingNames names,
         NodeRevocations revocations,
         BackupStartup.Components backups,
-        VolumeService volumes) {}
+        VolumeService volumes,
+        SiteStartup site) {}

@@ -17,6 +17,8 @@ import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.health.DoctorStartup;
+import io.kvorum.server.site.NodeRollouts;
+import io.kvorum.server.site.SiteStartup;
 import io.kvorum.server.store.ServerFiles;
 import io.kvorum.status.EtcdProbe;
 import io.kvorum.status.WitnessStatus;
@@ -38,6 +40,7 @@ record Witness(ServerConfig config, ShutdownStack parts, TaskRegistry tasks, Nod
             EmbeddedStore store,
             ServerFiles files,
             ClusterMembership membership,
+            NodeRollouts rollouts,
             BiConsumer<ReloadableKeyManager, Endpoint> listen) {
         ServerCertificates certificates = files.certificates();
         var _ = certificates.admin(); // for the commands on this host
@@ -52,6 +55,7 @@ record Witness(ServerConfig config, ShutdownStack parts, TaskRegistry tasks, Nod
         listen.accept(
                 certificateManager.servingKeys(), Supervisor.ofWitness(certificates, token::password, routes, clock));
         components.forEach(ServerComponent::start);
+        new SiteStartup(config, rollouts, store, certificates, token::password).follow(null);
     }
 
     /** The servers warn of expiring certificates, from this witness's status report. */

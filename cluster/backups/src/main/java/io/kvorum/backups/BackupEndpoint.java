@@ -161,8 +161,7 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
         return result("backups", backups, problems);
     }
 
-    private ObjectNode restore(
-            RestoreOrder order, List<BackupTarget> targets, boolean isDryRun, Consumer<String> progress)
+    ObjectNode restore(RestoreOrder order, List<BackupTarget> targets, boolean isDryRun, Consumer<String> progress)
             throws IOException, InterruptedException {
         RestorePlanner.Plan plan;
         try (var opened = new ShutdownStack()) {

@@ -44,7 +44,7 @@ final class BackupHealth {
                         || context.settings().isDrill()
                 ? Optional.empty()
                 : context.settings()
-                        .schedule()
+                        .schedule(context.server().caHash())
                         .flatMap(times -> times.longestInterval(context.server().now()));
     }
 

@@ -58,7 +58,7 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
             BackupHistory history = context.history(catalogue);
             // An on-demand backup satisfies the schedule too.
             Optional<Long> done = context.settings()
-                    .schedule()
+                    .schedule(context.server().caHash())
                     .map(times -> SaveSchedule.slot(times, saved.time()))
                     .filter(_ -> run.problems().isEmpty());
             context.state(target)

@@ -50,7 +50,7 @@ final class BackupSchedule implements AutoCloseable {
                         .deadline(Duration.ofDays(7))
                         .expecting(BackupFailed.class, IOException.class, StoreException.class)
                         .backoff(Duration.ofSeconds(20), Duration.ofMinutes(2)),
-                context.settings().schedule(),
+                context.settings().schedule(context.server().caHash()),
                 context.server().clock(),
                 this::runDue);
     }

@@ -12,11 +12,12 @@ import java.util.Optional;
 /**
  * The backup flags of a server.
  *
- * @param cron empty if the schedule is disabled
+ * @param cron empty if the schedule is disabled, or {@link #SPREAD}
  * @param bytesPerSecond 0 for no limit
  * @param timeout for one node's part of a backup or restore
  * @param configFile the server's configuration file, which is part of a backup
  * @param isDrill true if the cluster only reads its targets
+ * @param restoresReplaced true to restore the volumes of a replaced server without a command
  */
 public record BackupSettings(
         List<BackupTarget> targets,
@@ -25,8 +26,16 @@ public record BackupSettings(
         long bytesPerSecond,
         Duration timeout,
         Path configFile,
-        boolean isDrill) {
-    Optional<CronTimes> schedule() {
-        return cron.isEmpty() ? Optional.empty() : Optional.of(CronTimes.parse(cron, ZoneId.systemDefault()));
+        boolean isDrill,
+        boolean restoresReplaced) {
+    /** Stands for the default schedule. */
+    public static final String SPREAD = "default";
+
+    /** By default, clusters save at different times, so that they do not all use one bucket or link at once. */
+    Optional<CronTimes> schedule(String caHash) {
+        int minutes = Math.floorMod(caHash.hashCode(), 5 * 60 + 30) + 30;
+        String text =
+                cron.equals(SPREAD) ? "%d %d,%d * * *".formatted(minutes % 60, minutes / 60, minutes / 60 + 12) : cron;
+        return text.isEmpty() ? Optional.empty() : Optional.of(CronTimes.parse(text, ZoneId.systemDefault()));
     }
 }

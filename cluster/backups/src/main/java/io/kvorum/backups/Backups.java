@@ -12,6 +12,7 @@ import io.kvorum.client.NodeProxyRequest;
 import io.kvorum.files.Directories;
 import io.kvorum.restic.RepositoryFiles;
 import io.kvorum.snapshots.Snapshots;
+import io.kvorum.status.ClusterStatus;
 import io.kvorum.status.StatusJson;
 import io.kvorum.status.StatusSource;
 import io.kvorum.supervisor.Route;
@@ -23,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.NullNode;
@@ -38,6 +41,8 @@ public final class Backups implements ServerComponent {
     private final BackupSchedule schedule;
     private final Restores restores;
     private final BackupHealth health;
+    private final BackupEndpoint endpoint;
+    private final ReplacedVolumes replaced;
 
     public Backups(BackupSettings settings, BackupServer server, PrometheusRegistry metrics) {
         Path directory = server.snapshots().serverDirectory();
@@ -73,6 +78,8 @@ public final class Backups implements ServerComponent {
                 settings.targets(),
                 server.name());
         this.health = new BackupHealth(context);
+        this.endpoint = new BackupEndpoint(context, lock, restores);
+        this.replaced = new ReplacedVolumes(context, endpoint);
         if (!settings.targets().isEmpty()) {
             health.register(metrics);
         }
@@ -92,9 +99,16 @@ public final class Backups implements ServerComponent {
                 () -> {
                     BackupStatus.Report report = health.report();
                     return new StatusSource.Report(
-                            report.problems(), Map.of(BackupStatus.FIELD, StatusJson.write(report.status())));
+                            Stream.concat(report.problems().stream(), replaced.problems())
+                                    .toList(),
+                            Map.of(BackupStatus.FIELD, StatusJson.write(report.status())));
                 },
                 Map.of(BackupStatus.FIELD, NullNode.getInstance()));
+    }
+
+    /** Returns the component that writes the site's summary beside the backups. */
+    public ServerComponent summaries(Supplier<ClusterStatus> status) {
+        return new SiteSummaries(context, status);
     }
 
     /** Returns a repository of a job that this server has given to its own node. */
@@ -110,11 +124,7 @@ public final class Backups implements ServerComponent {
     @Override
     public List<Route> routes() {
         return List.of(
-                Route.of(
-                        PATH,
-                        List.of("POST"),
-                        Route.Access.SERVERS_AND_ADMINISTRATORS,
-                        new BackupEndpoint(context, lock, restores)),
+                Route.of(PATH, List.of("POST"), Route.Access.SERVERS_AND_ADMINISTRATORS, endpoint),
                 context.targets().route(),
                 context.jobs().route());
     }
@@ -125,12 +135,14 @@ public final class Backups implements ServerComponent {
             restores.start();
             if (!context.settings().isDrill()) {
                 schedule.start();
+                replaced.start();
             }
         }
     }
 
     @Override
     public void close() {
+        replaced.close();
         schedule.close();
         restores.close();
         lock.close();

@@ -27,12 +27,16 @@ public final class EtcdMemberManager implements StoreMembers {
     /** A member is considered down after this many failed calls. */
     private static final int CALLS = 3;
 
+    private static final int UNUSED_PORT = 9;
+
     private final Members members;
     private final long clusterId;
+    private final ReplacementPolicy policy;
     /** Queues the additions of members, but not their catching up. A server that waits too long is told to retry. */
     private final Semaphore turn = new Semaphore(1, true);
 
-    public EtcdMemberManager(Members members, long clusterId) {
+    public EtcdMemberManager(Members members, long clusterId, ReplacementPolicy policy) {
+        this.policy = policy;
         this.members = members;
         this.clusterId = clusterId;
     }
@@ -80,7 +84,7 @@ public final class EtcdMemberManager implements StoreMembers {
         var id = new MemberId(Long.parseUnsignedLong(newcomer.id(), 16));
         if (find(id).isEmpty()) {
             clearPlace(nodeName, newcomer);
-            members.add(id, newcomer.peerUrls(), false);
+            members.add(id, newcomer.peerUrls(), isHeld());
             LOG.atInfo()
                     .addKeyValue("node", nodeName)
                     .addKeyValue("member", id)
@@ -96,6 +100,12 @@ public final class EtcdMemberManager implements StoreMembers {
     private void awaitVote(MemberId id, StoreMember newcomer) {
         if (find(id).map(ClusterMember::isLearner).orElse(false)) {
             members.awaitCaughtUp(id, ENTRY_LIMIT);
+            if (isHeld()) {
+                throw new JoinRejected(
+                        "this server is a learner until the server that it replaces has been unreachable for %d s"
+                                .formatted(policy.after().toSeconds()),
+                        false);
+            }
             members.promote(id);
         }
         if (!members.awaitVote(id, ENTRY_LIMIT)) {
@@ -107,6 +117,10 @@ public final class EtcdMemberManager implements StoreMembers {
                             .formatted(id, newcomer.peerUrls(), ENTRY_LIMIT.toSeconds()),
                     false);
         }
+    }
+
+    private boolean isHeld() {
+        return policy.holdsLearner(members.all(), member -> members.responds(member.id()));
     }
 
     private Optional<ClusterMember> find(MemberId id) {
@@ -125,7 +139,9 @@ public final class EtcdMemberManager implements StoreMembers {
                                 + "or stop that one if this host replaces it",
                         true);
             }
-            if (isSameNode || isSameAddress) {
+            if (isSameAddress && !isSameNode && !member.isLearner() && policy.isEnabled()) {
+                freeAddress(member);
+            } else if (isSameNode || isSameAddress) {
                 members.remove(member.id());
                 LOG.atWarn()
                         .addKeyValue("node", nodeName)
@@ -134,6 +150,14 @@ public final class EtcdMemberManager implements StoreMembers {
                         .log("replacing a member with a server of the same name or address");
             }
         }
+    }
+
+    /** A DHCP server has given the member's address to the new server. If the member returns, it announces its own address. */
+    private void freeAddress(ClusterMember member) {
+        if (members.responds(member.id())) {
+            throw new JoinRejected("member %s has not published its new address yet".formatted(member.id()), false);
+        }
+        members.update(member.id(), List.of("https://%s:%d".formatted(ClusterMembership.host(member), UNUSED_PORT)));
     }
 
     /** Returns the node name in a member's name, which is the node name followed by 8 hex digits. */

@@ -24,6 +24,7 @@ public final class EtcdMembership implements ClusterMembership {
     private final int apiPort;
     private final boolean servesApi;
     private final ShutdownStack parts = new ShutdownStack();
+    private ReplacementPolicy replacement = ReplacementPolicy.NONE;
 
     /**
      * @param serverDirectory {@code <data-dir>/server}
@@ -38,6 +39,12 @@ public final class EtcdMembership implements ClusterMembership {
         this.apiPort = apiPort;
     }
 
+    /** Call it before the routes are served. */
+    public EtcdMembership replacing(ReplacementPolicy policy) {
+        replacement = policy;
+        return this;
+    }
+
     @Override
     public String name() {
         return "cluster membership";
@@ -45,7 +52,7 @@ public final class EtcdMembership implements ClusterMembership {
 
     @Override
     public List<Route> routes() {
-        return new MemberEndpoints(new EtcdMemberManager(store.members(), self.clusterId())).routes();
+        return new MemberEndpoints(new EtcdMemberManager(store.members(), self.clusterId(), replacement)).routes();
     }
 
     @Override
@@ -98,6 +105,9 @@ public final class EtcdMembership implements ClusterMembership {
         var tasks = new ShutdownStack();
         tasks.started("removal of members", new MemberRemoval(client, informers, new EtcdMemberRemover(store)));
         tasks.started("unreachable members", UnreachableMembers.watch(store, informers, warning, clock));
+        if (replacement.isEnabled()) {
+            tasks.started("replacement of members", new MemberReplacement(store, client, replacement));
+        }
         return tasks;
     }
 

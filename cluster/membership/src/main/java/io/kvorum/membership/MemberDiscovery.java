@@ -1,19 +1,14 @@
 package io.kvorum.membership;
 
-import io.kvorum.model.IpFamily;
-import io.kvorum.model.IpNetwork;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.MemberId;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,10 +25,8 @@ import org.slf4j.LoggerFactory;
 public final class MemberDiscovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberDiscovery.class);
     private static final Duration EVERY = Duration.ofSeconds(2);
-    /** The prefix length from which a network is too small to have a broadcast address. */
-    private static final int POINT_TO_POINT = 31;
-
     private final MemberAnnouncement own;
+    private final Segment segment;
     private final byte[] secret;
     private final Supplier<Leadership> leadership;
     private final BiConsumer<MemberId, InetSocketAddress> heard;
@@ -50,6 +43,7 @@ public final class MemberDiscovery implements AutoCloseable {
             Supplier<Leadership> leadership,
             BiConsumer<MemberId, InetSocketAddress> heard) {
         this.own = own;
+        this.segment = new Segment(own.address());
         this.secret = secret.clone();
         this.leadership = leadership;
         this.heard = heard;
@@ -72,14 +66,13 @@ public final class MemberDiscovery implements AutoCloseable {
     }
 
     private void findDestination() throws IOException {
-        NetworkInterface link = NetworkInterface.getByInetAddress(own.address().getAddress());
-        if (link == null) {
+        if (NetworkInterface.getByInetAddress(own.address().getAddress()) == null) {
             return;
         }
         try {
-            Optional<InetAddress> broadcast = broadcast(link, own.address().getAddress());
+            Optional<InetSocketAddress> broadcast = segment.destination();
             if (broadcast.isPresent()) {
-                callInto(new InetSocketAddress(broadcast.get(), own.address().getPort()));
+                callInto(broadcast.get());
                 return;
             }
             LOG.atDebug()
@@ -108,48 +101,9 @@ public final class MemberDiscovery implements AutoCloseable {
         }
         if (socket == null || !socket.isBound() || socket.isClosed()) {
             closeSocket();
-            socket = new DatagramSocket(null);
-            socket.setReuseAddress(true);
-            InetSocketAddress place = Objects.requireNonNull(destination);
-            if (place.getAddress().isMulticastAddress()) {
-                socket.joinGroup(
-                        place, NetworkInterface.getByInetAddress(own.address().getAddress()));
-            }
-            socket.bind(place);
+            socket = segment.listen(Objects.requireNonNull(destination));
         }
         return socket;
-    }
-
-    private static Optional<InetAddress> broadcast(NetworkInterface link, InetAddress address) throws IOException {
-        if (link.isLoopback()) {
-            return Optional.empty();
-        }
-        if (IpNetwork.of(address).family() == IpFamily.IPV6) {
-            // IPv6 has the group of all nodes instead.
-            return link.supportsMulticast()
-                    ? Optional.of(InetAddress.ofLiteral("ff02::1%" + link.getIndex()))
-                    : Optional.empty();
-        }
-        for (InterfaceAddress each : link.getInterfaceAddresses()) {
-            if (each.getAddress().equals(address) && each.getNetworkPrefixLength() < POINT_TO_POINT) {
-                return broadcast(address.getAddress(), each.getNetworkPrefixLength());
-            }
-        }
-        return Optional.empty();
-    }
-
-    /**
-     * Computes the network's broadcast address, because an interface reports none unless one was set, and {@code ip addr add} sets none
-     * by default.
-     */
-    static Optional<InetAddress> broadcast(byte[] address, int prefixLength) throws IOException {
-        if (address.length != Integer.BYTES) {
-            return Optional.empty(); // IPv6 has no broadcast
-        }
-        int host = -1 >>> prefixLength;
-        int all = ByteBuffer.wrap(address).getInt() | host;
-        return Optional.of(InetAddress.getByAddress(
-                ByteBuffer.allocate(Integer.BYTES).putInt(all).array()));
     }
 
     private void announce() throws IOException {
@@ -159,12 +113,7 @@ public final class MemberDiscovery implements AutoCloseable {
         if (destination == null || announcer.isClosed() || leadership.get().leader() != null) {
             return;
         }
-        byte[] bytes = own.sealed(secret);
-        // A socket that is bound to a broadcast address can only receive.
-        try (var sender = new DatagramSocket(new InetSocketAddress(own.address().getAddress(), 0))) {
-            sender.setBroadcast(true);
-            sender.send(new DatagramPacket(bytes, bytes.length, destination));
-        }
+        segment.send(own.sealed(secret), destination);
     }
 
     private void receive() throws IOException {

@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -87,6 +88,27 @@ public final class ServerJoin {
                 CONTACT_LIMIT,
                 "reach this server's cluster at %s (%s)".formatted(servers, otherwise),
                 () -> contactAnyOf(settings, tokens, precondition));
+    }
+
+    /**
+     * Sends a GET request to the server to join, with the same patience as the join.
+     *
+     * @return empty if the server rejects it, because it runs an earlier release or for a reason that the join reports
+     */
+    public static <T> Optional<T> request(JoinSettings settings, String path, Class<T> type)
+            throws InterruptedException {
+        URI server = Objects.requireNonNull(settings.server());
+        ServerToken token = token(settings);
+        return retrying(CONTACT_LIMIT, "reach the cluster at " + server, () -> {
+            try {
+                return Optional.of(TrustedCluster.find(server, token).client().get(path, type));
+            } catch (ServerRequestFailed e) {
+                if (e.isPermanent() || e.status() == 404) {
+                    return Optional.empty();
+                }
+                throw e;
+            }
+        });
     }
 
     /** The configured server, then those last known, each with the token to send. */

@@ -7,7 +7,13 @@ import io.kvorum.pki.InsecureTrustManager;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.Trust;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
 
 /**
  * A cluster whose CA was verified with the token. Only servers with a certificate from that CA are trusted, at any address. Immutable.
@@ -37,9 +43,26 @@ public record TrustedCluster(URI server, ServerToken token, String authorityPem)
 
     /** Fetches {@code /cacerts} from a server that is not trusted yet. */
     public static String unverifiedCa(URI server) throws ServerRequestFailed {
-        return new ServerClient(server, Trust.clientContext(new InsecureTrustManager(), null))
-                .send(ServerRequest.get("/cacerts"))
-                .text();
+        return unverified(server).send(ServerRequest.get("/cacerts")).text();
+    }
+
+    /** Like {@link #unverifiedCa}, but returns empty if no server responds at the address. */
+    public static Optional<String> caIfServing(URI server, Duration connectLimit) {
+        try (var socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(new InetSocketAddress(server.getHost(), server.getPort()), (int) connectLimit.toMillis());
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(unverifiedCa(server)).filter(text -> text.contains("BEGIN CERTIFICATE"));
+        } catch (ServerRequestFailed _) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns a client that trusts any server. It must send no credentials. */
+    public static ServerClient unverified(URI server) {
+        return new ServerClient(server, Trust.clientContext(new InsecureTrustManager(), null));
     }
 
     /** Returns a client that sends the token. */

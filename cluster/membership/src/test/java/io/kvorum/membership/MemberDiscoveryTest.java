@@ -78,12 +78,12 @@ class MemberDiscoveryTest {
         assertThat(broadcast("10.84.0.41", 24)).isEqualTo("10.84.0.255");
         assertThat(broadcast("192.168.17.5", 20)).isEqualTo("192.168.31.255");
         assertThat(broadcast("10.1.2.3", 8)).isEqualTo("10.255.255.255");
-        assertThat(MemberDiscovery.broadcast(InetAddress.ofLiteral("fd00::1").getAddress(), 64))
+        assertThat(Segment.broadcast(InetAddress.ofLiteral("fd00::1").getAddress(), 64))
                 .isEmpty();
     }
 
     private static String broadcast(String address, int prefixLength) throws Exception {
-        return MemberDiscovery.broadcast(InetAddress.ofLiteral(address).getAddress(), prefixLength)
+        return Segment.broadcast(InetAddress.ofLiteral(address).getAddress(), prefixLength)
                 .orElseThrow()
                 .getHostAddress();
     }

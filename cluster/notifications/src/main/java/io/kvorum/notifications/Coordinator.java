@@ -3,6 +3,7 @@ package io.kvorum.notifications;
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.status.ClusterStatus;
+import io.kvorum.status.SiteSummary;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -42,6 +44,7 @@ final class Coordinator {
     private final boolean isRestart;
     private Duration lastCheck = Duration.ZERO;
     private List<HealthProblem> advice = List.of();
+    private @Nullable SiteSummary summary;
 
     /** One run of this server, from its start to its stop. */
     record Run(String server, String id, String bootId, Supplier<Duration> uptime, InstantSource clock) {}
@@ -76,6 +79,7 @@ final class Coordinator {
     synchronized void check(ClusterStatus status, List<PeerState> peers) {
         lastCheck = run.uptime().get();
         advice = status.advice();
+        summary = SiteSummary.of(status);
         damper.observe(status, lastCheck);
         peers.forEach(this::merge);
         if (peers.stream().anyMatch(peer -> hasKeptSiteRunning(peer, status))) {
@@ -244,5 +248,10 @@ final class Coordinator {
 
     private Channel channel(Receiver receiver) {
         return Objects.requireNonNull(channels.get(receiver.id()));
+    }
+
+    /** Returns the summary of the last check. */
+    synchronized Optional<SiteSummary> summary() {
+        return Optional.ofNullable(summary);
     }
 }

@@ -142,7 +142,9 @@ public final class NotificationService implements ServerComponent {
 
     private ReceiverClient client(Receiver receiver) {
         return clients.computeIfAbsent(
-                receiver, _ -> new ReceiverClient(receiver, site, coordinator::advice, settings.proxies()));
+                receiver,
+                _ -> new ReceiverClient(receiver, site, coordinator::advice, settings.proxies())
+                        .with(coordinator::summary));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.kvorum.notifications;
 
 import io.kvorum.model.health.HealthProblem;
+import io.kvorum.status.SiteSummary;
 import io.kvorum.status.StatusJson;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -13,6 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,8 @@ record Payload(Map<String, String> headers, String body) {
 
     private static final int MAX_LINE_BYTES = 900;
 
-    static Payload json(String site, Notification notification, List<HealthProblem> advice) {
+    static Payload json(
+            String site, Notification notification, List<HealthProblem> advice, Optional<SiteSummary> summary) {
         ObjectNode body = JsonMapper.shared()
                 .createObjectNode()
                 .put("id", notification.id())
@@ -44,6 +47,8 @@ record Payload(Map<String, String> headers, String body) {
                 .addAll(notification.started().stream().map(StatusJson::write).toList());
         body.putArray("resolved")
                 .addAll(notification.resolved().stream().map(StatusJson::write).toList());
+        summary.ifPresent(
+                found -> body.set("status", StatusJson.tree(List.of(found)).get(0)));
         return of(body.set("advice", StatusJson.tree(advice)));
     }
 

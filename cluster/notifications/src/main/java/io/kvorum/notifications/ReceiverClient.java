@@ -4,6 +4,7 @@ import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.snapshot.s3.BucketFailure;
 import io.kvorum.snapshot.s3.ProxyRules;
+import io.kvorum.status.SiteSummary;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.HttpRetryException;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -33,12 +35,19 @@ final class ReceiverClient {
     private final String site;
     private final Supplier<List<HealthProblem>> advice;
     private final Supplier<HttpURLConnection> connections;
+    private volatile Supplier<Optional<SiteSummary>> summary = Optional::empty;
 
     ReceiverClient(Receiver receiver, String site, Supplier<List<HealthProblem>> advice, ProxyRules proxies) {
         this.receiver = receiver;
         this.site = site;
         this.advice = advice;
         this.connections = proxies.connections(receiver.target());
+    }
+
+    /** Adds the site's summary to each JSON body. */
+    ReceiverClient with(Supplier<Optional<SiteSummary>> source) {
+        summary = source;
+        return this;
     }
 
     /**
@@ -50,7 +59,7 @@ final class ReceiverClient {
     void send(Notification notification, boolean isBacklog) {
         try {
             BoundedCall.start(LIMIT, () -> switch (receiver.format()) {
-                        case JSON, HEARTBEAT -> post(Payload.json(site, notification, advice.get()));
+                        case JSON, HEARTBEAT -> post(Payload.json(site, notification, advice.get(), summary.get()));
                         case SLACK -> post(Payload.slack(site, notification));
                         case NTFY -> post(Payload.ntfy(site, notification));
                         case ALERTMANAGER -> postAlerts(notification, isBacklog);

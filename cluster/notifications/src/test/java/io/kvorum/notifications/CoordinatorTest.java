@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,11 +51,12 @@ class CoordinatorTest {
         Notification first = site.received.getFirst();
 
         assertThat(List.of(
-                        Payload.json("shop", first, List.of()),
+                        Payload.json("shop", first, List.of(), Optional.empty()),
                         Payload.slack("shop", first),
                         Payload.alerts("shop", first.problems(), null)))
                 .allSatisfy(payload -> assertThat(payload.body()).contains("Marker."));
-        assertThat(Payload.json("shop", first, List.of(kind.of("", "Advice."))).body())
+        assertThat(Payload.json("shop", first, List.of(kind.of("", "Advice.")), Optional.empty())
+                        .body())
                 .contains("Advice.");
     }
 

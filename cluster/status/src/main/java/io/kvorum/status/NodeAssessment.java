@@ -191,8 +191,12 @@ final class NodeAssessment {
         FlagDifference.among(byServer)
                 .forEach(difference -> byFlag.putIfAbsent(
                         difference.flag(),
-                        ProblemKind.SERVER_SETTINGS_DIFFER.of(
-                                difference.flag(), sentence("The servers' settings differ", difference.describe()))));
+                        ProblemKind.SERVER_SETTINGS_DIFFER
+                                .of(difference.name(), sentence("The servers' settings differ", difference.describe()))
+                                .with(
+                                        difference.isAdvice()
+                                                ? HealthProblem.Severity.ADVICE
+                                                : HealthProblem.Severity.WARNING)));
         return List.copyOf(byFlag.values());
     }
 

@@ -52,6 +52,16 @@ public final class StatusClient {
         return send(ServerRequest.post(path), type);
     }
 
+    /** Sends any request to the server. */
+    public <T> T send(ServerRequest request, Duration limit, Class<T> type) {
+        try {
+            return client.send(request.within(limit).connectingWithin(CONNECT_LIMIT, RESPONSE_LIMIT))
+                    .read(type);
+        } catch (ServerRequestFailed e) {
+            throw new OperatorError(describe(e), e);
+        }
+    }
+
     /**
      * Creates a link to the status page, and returns its {@code url} and when it {@code expires}.
      *
@@ -83,12 +93,7 @@ public final class StatusClient {
     }
 
     private <T> T send(ServerRequest request, Class<T> type) {
-        try {
-            return client.send(request.within(RESPONSE_LIMIT).connectingWithin(CONNECT_LIMIT, RESPONSE_LIMIT))
-                    .read(type);
-        } catch (ServerRequestFailed e) {
-            throw new OperatorError(describe(e), e);
-        }
+        return send(request, RESPONSE_LIMIT, type);
     }
 
     private String describe(ServerRequestFailed failure) {

@@ -149,7 +149,8 @@ public final class EmbeddedStore implements Store {
                 new LearnerPromoter(log, () -> currentReplica.get().mvcc().members());
         corruptionCheck = new CorruptionCheck(
                 log, maintenance, applier::nameOf, () -> currentReplica.get().sizeBytes());
-        log.answerWith(question -> ClusterVersion.answer(question)
+        log.answerWith(question -> clusterVersion
+                .answer(question)
                 .or(() -> spaceMaintenance.defragmenter().answer(question))
                 .or(() -> ForwardedRenewals.answer(question, leases::renewInMemory))
                 .orElseGet(() -> corruptionCheck.answer(question)));

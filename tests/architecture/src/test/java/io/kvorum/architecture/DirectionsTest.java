@@ -194,8 +194,23 @@ class DirectionsTest {
                         "snapshot",
                         "supervisor",
                         "client",
+                        "membership",
                         "certificates",
                         "snapshots",
+                        "status"));
+        modules.put(
+                "site",
+                Set.of(
+                        "model",
+                        "files",
+                        "process",
+                        "pki",
+                        "http",
+                        "store",
+                        "snapshot",
+                        "supervisor",
+                        "membership",
+                        "certificates",
                         "status"));
         modules.put("manifests", Set.of("model", "apimachinery", "client", "supervisor"));
         modules.put(
@@ -237,6 +252,7 @@ class DirectionsTest {
                         "crictl",
                         "status",
                         "notifications",
+                        "site",
                         "backups",
                         "volumes",
                         "server"));

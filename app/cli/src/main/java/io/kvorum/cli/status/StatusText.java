@@ -1,6 +1,7 @@
 package io.kvorum.cli.status;
 
 import io.kvorum.backups.BackupStatus;
+import io.kvorum.cli.options.TextTable;
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.status.ClusterStatus;
 import io.kvorum.status.ClusterStatus.Certificate;
@@ -30,9 +31,9 @@ record StatusText(ClusterStatus status) {
     private static final int MAX_TASKS = 3;
 
     String text() {
-        List<String> lines = new ArrayList<>(table(summary()));
+        List<String> lines = new ArrayList<>(TextTable.lines(summary()));
         lines.add("");
-        lines.addAll(table(servers()));
+        lines.addAll(TextTable.lines(servers()));
         if (!status.problems().isEmpty()) {
             lines.addAll(problems("Problems:", status.problemDetails()));
             lines.add("Run `k3s doctor` for the causes and fixes.");
@@ -217,24 +218,6 @@ record StatusText(ClusterStatus status) {
                     Objects.toString(server.version(), UNKNOWN)));
         }
         return rows;
-    }
-
-    static List<String> table(List<List<String>> rows) {
-        int[] widths = new int[rows.getFirst().size()];
-        for (List<String> row : rows) {
-            for (int i = 0; i < widths.length; i++) {
-                widths[i] = Math.max(widths[i], row.get(i).length());
-            }
-        }
-        List<String> lines = new ArrayList<>();
-        for (List<String> row : rows) {
-            var line = new StringBuilder();
-            for (int i = 0; i < widths.length; i++) {
-                line.append(row.get(i)).repeat(' ', widths[i] + 2 - row.get(i).length());
-            }
-            lines.add(line.toString().stripTrailing());
-        }
-        return lines;
     }
 
     private String age(@Nullable Instant time) {

@@ -2,6 +2,7 @@ package io.kvorum.cli.status;
 
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.cli.options.OutputFormat;
+import io.kvorum.cli.options.TextTable;
 import io.kvorum.model.OperatorError;
 import io.kvorum.server.VolumeStartup;
 import io.kvorum.server.host.Logging;
@@ -107,7 +108,7 @@ public final class VolumeCommand implements Runnable {
                                 .collect(Collectors.joining(", ")),
                         volume.message()));
             }
-            StatusText.table(rows).forEach(out::println);
+            TextTable.lines(rows).forEach(out::println);
         }
     }
 

@@ -3,6 +3,7 @@ package io.kvorum.server.config;
 import io.kvorum.backups.BackupSettings;
 import io.kvorum.backups.repository.BackupRetention;
 import io.kvorum.backups.storage.BackupTarget;
+import io.kvorum.server.config.Option.Scope;
 import io.kvorum.snapshots.S3Options;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -11,19 +12,21 @@ import java.util.Set;
 
 /** The backup flags of a server. */
 final class BackupOptions {
-    static final OptionGroup GROUP = OptionGroup.ofServer("Backups");
+    static final OptionGroup GROUP = OptionGroup.ofServer("Backups", Scope.SITE);
 
     private static final Option<String> TARGET = GROUP.flag("backup-target", OptionType.LIST)
             .help("Destination of backups with volume data: " + BackupTarget.FORMS);
     private static final Option<String> CRON = GROUP.flag("backup-schedule-cron", OptionType.CRON)
-            .defaultValue("30 */12 * * *")
-            .help("Backup schedule in cron format");
+            .computedDefault("30 */12 * * *")
+            .help(
+                    "Backup schedule in cron format; by default, each cluster shifts it by a fixed time of less than six hours");
     private static final Option<Boolean> DISABLE_SCHEDULE =
             GROUP.flag("backup-disable-schedule", OptionType.BOOLEAN).help("Save backups only on demand");
     private static final Option<Integer> RETENTION = GROUP.flag("backup-retention", OptionType.COUNT)
             .help(
                     "Number of scheduled backups, and of on-demand ones, to keep in each target; 0 keeps all. Unset: 14, and also 5 weekly and 12 monthly backups");
     static final Option<Boolean> DRILL = GROUP.flag("backup-drill", OptionType.BOOLEAN)
+            .scope(Scope.NODE)
             .help(
                     "Only read the backup targets, and ignore the settings with which a copy of the cluster would disturb the site; set by backup restore --drill");
     private static final Option<Integer> BANDWIDTH = GROUP.flag("backup-bandwidth-limit", OptionType.COUNT)
@@ -33,12 +36,23 @@ final class BackupOptions {
             .defaultValue("12h")
             .help("Time limit for one node's part of a backup or restore, up to 48h");
 
+    private static final Option<Boolean> RESTORE_REPLACED = GROUP.flag("backup-restore-replaced", OptionType.BOOLEAN)
+            .help(
+                    "Restore the local volumes of an automatically replaced server from their last backup, which loses their later changes");
+
     /** At a lower rate, the uploads that queue for one connection would time out. */
     private static final int MIN_KIBIBYTES = 64;
 
     /** The settings that a drill ignores. */
-    static final List<String> OF_THE_SITE =
-            List.of("virtual-ip", "virtual-ip-pool", "notify-url", "heartbeat-url", "etcd-s3", "etcd-snapshot-dir");
+    static final List<String> OF_THE_SITE = List.of(
+            "virtual-ip",
+            "virtual-ip-pool",
+            "notify-url",
+            "heartbeat-url",
+            "etcd-s3",
+            "etcd-snapshot-dir",
+            "bootstrap-expect",
+            "upgrade-channel");
 
     private BackupOptions() {}
 
@@ -66,13 +80,14 @@ final class BackupOptions {
         }
         return new BackupSettings(
                 List.copyOf(targets),
-                settings.isOn(DISABLE_SCHEDULE) ? "" : settings.get(CRON),
+                settings.isOn(DISABLE_SCHEDULE) ? "" : settings.find(CRON).orElse(BackupSettings.SPREAD),
                 settings.find(RETENTION)
                         .map(count -> BackupRetention.ofCount(Math.max(0, count)))
                         .orElse(BackupRetention.DEFAULT),
                 kibibytes * 1024L,
                 timeout,
                 settings.get(NodeOptions.CONFIG).toAbsolutePath(),
-                settings.isOn(DRILL));
+                settings.isOn(DRILL),
+                settings.isOn(RESTORE_REPLACED));
     }
 }

@@ -29,7 +29,17 @@ public record Option<T>(
         Support onServer,
         Support onAgent,
         Supplier<List<ComponentArgument>> arguments,
-        Optional<ValueCheck> check) {
+        Optional<ValueCheck> check,
+        Scope scope) {
+    /** The servers to which an option's value belongs. */
+    public enum Scope {
+        NODE,
+        /** A joining server inherits it, and {@code k3s site set} changes it. */
+        SITE,
+        /** Like SITE, but the cluster cannot change it by restarts alone. */
+        SITE_AT_CREATION
+    }
+
     /** Syntax of an option's value. */
     public enum Kind {
         /** One value; the last one applies. */
@@ -78,6 +88,10 @@ public record Option<T>(
     /** Returns the description of a valid value, which follows "must be" in error messages. */
     String expected() {
         return type.expected().replace(OptionType.DEFAULT, shownDefault);
+    }
+
+    public boolean isSiteWide() {
+        return scope != Scope.NODE && onServer == Support.SUPPORTED;
     }
 
     public boolean isSecret() {

@@ -2,6 +2,7 @@ package io.kvorum.server.config;
 
 import io.kvorum.model.argument.ComponentArgument;
 import io.kvorum.model.argument.ValueCheck;
+import io.kvorum.server.config.Option.Scope;
 import io.kvorum.server.config.Option.Support;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,19 +13,22 @@ import java.util.function.Supplier;
 final class OptionGroup {
     private final String title;
     private final Support agentSupport;
+    private final Scope groupScope;
     private final List<Option<?>> options = new ArrayList<>();
 
-    private OptionGroup(String title, Support agentSupport) {
+    private OptionGroup(String title, Support agentSupport, Scope groupScope) {
+        this.groupScope = groupScope;
         this.title = title;
         this.agentSupport = agentSupport;
     }
 
-    static OptionGroup ofServer(String title) {
-        return new OptionGroup(title, Support.UNKNOWN);
+    /** @param scope that of each option which declares none */
+    static OptionGroup ofServer(String title, Scope scope) {
+        return new OptionGroup(title, Support.UNKNOWN, scope);
     }
 
     static OptionGroup ofServerAndAgent(String title) {
-        return new OptionGroup(title, Support.SUPPORTED);
+        return new OptionGroup(title, Support.SUPPORTED, Scope.NODE);
     }
 
     String title() {
@@ -49,6 +53,7 @@ final class OptionGroup {
         private String shownDefault = "";
         private Support onServer = Support.SUPPORTED;
         private Support onAgent = agentSupport;
+        private Scope scope = groupScope;
         private Supplier<List<ComponentArgument>> arguments = List::of;
         private Optional<ValueCheck> check = Optional.empty();
 
@@ -75,6 +80,11 @@ final class OptionGroup {
         /** Describes a default that the reader derives from other options or from the host. */
         Declaration<T> computedDefault(String description) {
             shownDefault = description;
+            return this;
+        }
+
+        Declaration<T> scope(Scope own) {
+            scope = own;
             return this;
         }
 
@@ -121,7 +131,8 @@ final class OptionGroup {
                     onServer,
                     onAgent,
                     arguments,
-                    check);
+                    check,
+                    scope);
             options.add(option);
             return option;
         }

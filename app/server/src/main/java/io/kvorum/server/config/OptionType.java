@@ -50,6 +50,8 @@ public record OptionType<T>(String name, Kind kind, String expected, Function<St
     static final OptionType<Integer> PORT = value("port", "a port from 1 to 65535", OptionType::port);
     static final OptionType<Integer> COUNT =
             value("integer", "0 or a positive number", text -> within(0, Integer.MAX_VALUE, Integer.parseInt(text)));
+    static final OptionType<Integer> SERVER_COUNT =
+            value("integer", "a number from 1 to 7", text -> within(1, 7, Integer.parseInt(text)));
     static final OptionType<String> IP_ADDRESS = value("IP address", "an IP address", OptionType::address);
     static final OptionType<String> IP_ADDRESSES =
             new OptionType<>("IP address list", Kind.LIST, "an IP address", OptionType::address);

@@ -10,11 +10,13 @@ import io.kvorum.datastore.DatastoreSettings;
 import io.kvorum.datastore.StoreGuard;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
 import io.kvorum.membership.JoinSettings;
+import io.kvorum.membership.ReplacementPolicy;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.model.UrlHost;
 import io.kvorum.notifications.NotificationSettings;
 import io.kvorum.servicelb.AddressPool;
 import io.kvorum.servicelb.ServiceLoadBalancer;
+import io.kvorum.site.UpgradeSettings;
 import io.kvorum.snapshots.SnapshotSettings;
 import io.kvorum.sql.endpoint.DatastoreFlags;
 import java.net.InetAddress;
@@ -62,6 +64,7 @@ public record ServerConfig(
         SnapshotSettings snapshots,
         BackupSettings backups,
         NotificationSettings notifications,
+        Site site,
         Recovery recovery) {
     /** The name of cluster DNS in {@code --disable}. */
     static final String CLUSTER_DNS = "coredns";
@@ -77,6 +80,17 @@ public record ServerConfig(
             @Nullable String image,
             @Nullable String registry,
             @Nullable String resources) {}
+
+    /**
+     * Settings of a site that needs no administrator.
+     *
+     * @param replacement its number of servers is that of {@code --bootstrap-expect}, or 0
+     */
+    public record Site(SiteOptions options, ReplacementPolicy replacement, UpgradeSettings upgrades) {
+        public int expectedServers() {
+            return replacement.servers();
+        }
+    }
 
     /**
      * Settings of {@code --cluster-reset}.

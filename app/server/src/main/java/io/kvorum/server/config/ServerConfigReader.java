@@ -6,8 +6,13 @@ import io.kvorum.controlplane.ApiSettings;
 import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.externaletcd.ExternalEtcdConfig;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
+import io.kvorum.membership.ReplacementPolicy;
+import io.kvorum.membership.formation.FormationFile;
+import io.kvorum.membership.formation.SiteKey;
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.OperatorError;
+import io.kvorum.pki.PkiException;
+import io.kvorum.pki.ServerToken;
 import io.kvorum.server.config.ServerConfig.AdminKubeconfig;
 import io.kvorum.server.config.ServerConfig.Cluster;
 import io.kvorum.server.config.ServerConfig.HelmJobs;
@@ -133,7 +138,47 @@ public final class ServerConfigReader {
                 new SnapshotSettingsReader(settings).read(),
                 BackupOptions.read(settings),
                 NotificationSettingsReader.read(settings),
+                site(),
                 recovery());
+    }
+
+    private ServerConfig.Site site() {
+        int expected = settings.find(ServerOptions.BOOTSTRAP_EXPECT).orElse(0);
+        if (expected > 0) {
+            checkBootstrapExpect();
+        }
+        return new ServerConfig.Site(
+                new SiteOptions(settings, secret(ServerOptions.AGENT_TOKEN, ServerOptions.AGENT_TOKEN_FILE)),
+                new ReplacementPolicy(expected, settings.get(ServerOptions.REPLACE_SERVER_AFTER)),
+                UpgradeOptions.read(settings));
+    }
+
+    /** A server that has data does not search for a cluster, so it needs no token and may keep its first flags. */
+    private void checkBootstrapExpect() {
+        if (!settings.isSet(ServerOptions.VIRTUAL_IP)) {
+            settings.problem("--bootstrap-expect needs --virtual-ip, at which a new server finds its cluster");
+        }
+        if (settings.isSet(ServerOptions.DATASTORE_ENDPOINT) && !namesEmbeddedEtcd()) {
+            settings.problem("--bootstrap-expect needs embedded etcd; remove --datastore-endpoint");
+        }
+        if (settings.isSet(ServerOptions.SERVER)
+                || settings.isOn(ServerOptions.CLUSTER_RESET)
+                || FirstStart.hasData(settings.get(NodeOptions.DATA_DIR))) {
+            return;
+        }
+        if (settings.isOn(ServerOptions.CLUSTER_INIT)) {
+            settings.problem(
+                    "--bootstrap-expect lets the hosts decide which one creates the cluster; remove --cluster-init");
+        }
+        try {
+            String token = secret(ServerOptions.TOKEN, ServerOptions.TOKEN_FILE);
+            if (token == null || !SiteKey.isStrong(ServerToken.parse(token).password())) {
+                settings.problem(
+                        "--bootstrap-expect needs a --token of at least 32 random characters; create one with: openssl rand -hex 24");
+            }
+        } catch (PkiException e) {
+            settings.problem("--token is invalid: " + e.getMessage());
+        }
     }
 
     /** A witness needs no ranges, so an IPv6 address in {@code --server} selects the family too. */
@@ -288,7 +333,9 @@ public final class ServerConfigReader {
     private Cluster cluster(ClusterNetwork network, DeferredFlags deferred) {
         return new Cluster(
                 server(),
-                settings.isOn(ServerOptions.CLUSTER_INIT) || namesEmbeddedEtcd(),
+                settings.isOn(ServerOptions.CLUSTER_INIT)
+                        || namesEmbeddedEtcd()
+                        || (settings.isSet(ServerOptions.BOOTSTRAP_EXPECT) && !settings.isSet(ServerOptions.SERVER)),
                 settings.get(ServerOptions.FLANNEL_BACKEND),
                 !settings.isOn(ServerOptions.DISABLE_KUBE_PROXY),
                 deferred.isOn(settings, ServerOptions.FLANNEL_EXTERNAL_IP),
@@ -328,7 +375,11 @@ public final class ServerConfigReader {
     NodeSettings node(List<String> addresses) {
         String name =
                 settings.find(NodeOptions.NODE_NAME).orElse(machine.hostName()).toLowerCase(Locale.ROOT);
-        if (settings.isOn(NodeOptions.WITH_NODE_ID)) {
+        // Hosts from one disk image have the same host name.
+        boolean hasFormedSite = !settings.isSet(NodeOptions.NODE_NAME)
+                && Files.isReadable(settings.serverDirectory())
+                && new FormationFile(settings.serverDirectory()).role().isPresent();
+        if (settings.isOn(NodeOptions.WITH_NODE_ID) || hasFormedSite) {
             name = name + "-" + machine.nodeId().get();
         }
         if (!HOST_NAME.matcher(name).matches()) {

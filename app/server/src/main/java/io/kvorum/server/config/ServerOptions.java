@@ -18,6 +18,7 @@ import static io.kvorum.server.config.OptionType.SECRET;
 import static io.kvorum.server.config.OptionType.SERVER_URL;
 import static io.kvorum.server.config.OptionType.STRING;
 
+import io.kvorum.server.config.Option.Scope;
 import io.kvorum.server.config.Option.Support;
 import io.kvorum.server.config.OptionType.PortRange;
 import io.kvorum.snapshots.S3Option;
@@ -35,15 +36,15 @@ import java.util.TreeMap;
  * docs/reference/flags.md. Read the value with {@link Settings#get} or {@link Settings#find}. Thread-safe.
  */
 public final class ServerOptions {
-    private static final OptionGroup LISTENER = OptionGroup.ofServer("Listener");
-    private static final OptionGroup CLUSTER = OptionGroup.ofServer("Cluster");
-    private static final OptionGroup KUBECONFIG = OptionGroup.ofServer("Admin kubeconfig");
-    private static final OptionGroup NETWORK = OptionGroup.ofServer("Networking");
-    private static final OptionGroup COMPONENTS = OptionGroup.ofServer("Components");
-    private static final OptionGroup DATASTORE = OptionGroup.ofServer("Datastore");
-    private static final OptionGroup SNAPSHOTS = OptionGroup.ofServer("Snapshots");
-    private static final OptionGroup S3 = OptionGroup.ofServer("Snapshots on S3");
-    private static final OptionGroup NOTIFICATIONS = OptionGroup.ofServer("Notifications");
+    private static final OptionGroup LISTENER = OptionGroup.ofServer("Listener", Scope.NODE);
+    private static final OptionGroup CLUSTER = OptionGroup.ofServer("Cluster", Scope.NODE);
+    private static final OptionGroup KUBECONFIG = OptionGroup.ofServer("Admin kubeconfig", Scope.NODE);
+    private static final OptionGroup NETWORK = OptionGroup.ofServer("Networking", Scope.SITE);
+    private static final OptionGroup COMPONENTS = OptionGroup.ofServer("Components", Scope.NODE);
+    private static final OptionGroup DATASTORE = OptionGroup.ofServer("Datastore", Scope.NODE);
+    private static final OptionGroup SNAPSHOTS = OptionGroup.ofServer("Snapshots", Scope.SITE);
+    private static final OptionGroup S3 = OptionGroup.ofServer("Snapshots on S3", Scope.SITE);
+    private static final OptionGroup NOTIFICATIONS = OptionGroup.ofServer("Notifications", Scope.SITE);
     static final List<OptionGroup> GROUPS = List.of(
             LISTENER,
             CLUSTER,
@@ -54,7 +55,8 @@ public final class ServerOptions {
             SNAPSHOTS,
             S3,
             BackupOptions.GROUP,
-            NOTIFICATIONS);
+            NOTIFICATIONS,
+            UpgradeOptions.GROUP);
 
     static final Option<String> BIND_ADDRESS = LISTENER.flag("bind-address", IP_ADDRESS)
             .defaultValue("0.0.0.0")
@@ -73,9 +75,10 @@ public final class ServerOptions {
     static final Option<Boolean> TLS_SAN_SECURITY = LISTENER.flag("tls-san-security", BOOLEAN_OR_STRICT)
             .help("Do not add the addresses that nodes join through to the API server's certificate");
     static final Option<String> VIRTUAL_IP = LISTENER.flag("virtual-ip", IP_ADDRESSES)
-            .help(
-                    "Unused IP address on the local network that fails over between servers, one per IP family; set it on all servers");
+            .scope(Scope.SITE)
+            .help("Unused IP address on the local network that fails over between servers, one per IP family");
     static final Option<String> VIRTUAL_IP_POOL = LISTENER.flag("virtual-ip-pool", LIST)
+            .scope(Scope.SITE)
             .help("Unused IP addresses for Services that request a dedicated one, such as 10.0.0.200-10.0.0.220");
 
     static final Option<String> TOKEN = CLUSTER.flag("token", SECRET)
@@ -88,6 +91,7 @@ public final class ServerOptions {
             .onAgent(Support.SUPPORTED)
             .help("File that contains the token");
     static final Option<String> AGENT_TOKEN = CLUSTER.flag("agent-token", SECRET)
+            .scope(Scope.SITE)
             .variable("K3S_AGENT_TOKEN")
             .help("Shared secret that lets agents join, but not servers");
     static final Option<Path> AGENT_TOKEN_FILE = CLUSTER.flag("agent-token-file", PATH)
@@ -101,8 +105,18 @@ public final class ServerOptions {
     static final Option<Boolean> CLUSTER_INIT = CLUSTER.flag("cluster-init", BOOLEAN)
             .variable("K3S_CLUSTER_INIT")
             .help("Start a multi-server cluster with embedded etcd; existing data is migrated to it");
+    public static final Option<Integer> BOOTSTRAP_EXPECT = CLUSTER.flag("bootstrap-expect", OptionType.SERVER_COUNT)
+            .scope(Scope.SITE)
+            .help(
+                    "Number of servers; a new one joins the cluster at --virtual-ip, or creates it with this many new hosts that have the same --token");
+    static final Option<Duration> REPLACE_SERVER_AFTER = CLUSTER.flag("replace-server-after", INTERVAL)
+            .scope(Scope.SITE)
+            .defaultValue("5m")
+            .help(
+                    "With --bootstrap-expect, the time for which a server must be unreachable before a new one replaces it; 0 never removes a server");
     static final Option<Boolean> EDGE_FAILOVER = CLUSTER.flag("edge-failover", BOOLEAN)
-            .help("Reschedule a failed node's pods within 10 seconds instead of 6 minutes; set it on all servers");
+            .scope(Scope.SITE)
+            .help("Reschedule a failed node's pods within 10 seconds instead of 6 minutes");
     public static final Option<Boolean> CLUSTER_RESET = CLUSTER.flag("cluster-reset", BOOLEAN)
             .variable("K3S_CLUSTER_RESET")
             .help("Make this server the only etcd member and exit; use it after quorum loss or to restore a snapshot");
@@ -130,26 +144,33 @@ public final class ServerOptions {
             .help("Group that owns the admin kubeconfig");
 
     static final Option<String> CLUSTER_CIDR = NETWORK.flag("cluster-cidr", CIDRS)
+            .scope(Scope.SITE_AT_CREATION)
             .defaultValue("10.42.0.0/16")
             .help("Range for pod IPs; for dual stack, an IPv4 and an IPv6 range");
     static final Option<String> SERVICE_CIDR = NETWORK.flag("service-cidr", CIDRS)
+            .scope(Scope.SITE_AT_CREATION)
             .defaultValue("10.43.0.0/16")
             .help("Range for Service cluster IPs; for dual stack, an IPv4 and an IPv6 range");
     static final Option<PortRange> SERVICE_NODE_PORT_RANGE = NETWORK.flag("service-node-port-range", PORT_RANGE)
             .defaultValue("30000-32767")
             .help("Port range for NodePort Services");
     static final Option<String> CLUSTER_DNS = NETWORK.flag("cluster-dns", IP_ADDRESSES)
+            .scope(Scope.SITE_AT_CREATION)
             .computedDefault("address 10 of --service-cidr")
             .help("Cluster IP of the DNS Service");
-    static final Option<String> CLUSTER_DOMAIN =
-            NETWORK.flag("cluster-domain", STRING).defaultValue("cluster.local").help("DNS domain of the cluster");
+    static final Option<String> CLUSTER_DOMAIN = NETWORK.flag("cluster-domain", STRING)
+            .scope(Scope.SITE_AT_CREATION)
+            .defaultValue("cluster.local")
+            .help("DNS domain of the cluster");
     static final Option<String> FLANNEL_BACKEND = NETWORK.flag("flannel-backend", STRING)
+            .scope(Scope.SITE_AT_CREATION)
             .defaultValue("vxlan")
             .help("Pod network backend: vxlan, host-gw, wireguard-native, or none to install another CNI plugin");
     static final Option<Boolean> FLANNEL_IPV6_MASQ =
             NETWORK.flag("flannel-ipv6-masq", BOOLEAN).help("Masquerade the IPv6 traffic of pods");
-    static final Option<Boolean> FLANNEL_EXTERNAL_IP =
-            NETWORK.flag("flannel-external-ip", BOOLEAN).help("Use external node IPs for pod traffic between nodes");
+    static final Option<Boolean> FLANNEL_EXTERNAL_IP = NETWORK.flag("flannel-external-ip", BOOLEAN)
+            .scope(Scope.SITE_AT_CREATION)
+            .help("Use external node IPs for pod traffic between nodes");
     static final Option<String> EGRESS_SELECTOR_MODE = NETWORK.flag("egress-selector-mode", STRING)
             .defaultValue("agent")
             .help(
@@ -181,20 +202,26 @@ public final class ServerOptions {
             .help("Cloud controller manager argument, as key=value");
     static final Option<String> DISABLE = COMPONENTS
             .flag("disable", LIST)
+            .scope(Scope.SITE)
             .help(
                     "Packaged components to disable: coredns, traefik, servicelb, local-storage, replicated-storage, metrics-server, runtimes, or a manifest in server/manifests");
     static final Option<Boolean> DISABLE_SCHEDULER =
             COMPONENTS.flag("disable-scheduler", BOOLEAN).help("Disable the scheduler");
     static final Option<Boolean> DISABLE_CLOUD_CONTROLLER = COMPONENTS
             .flag("disable-cloud-controller", BOOLEAN)
+            .scope(Scope.SITE)
             .help("Do not set node provider IDs, to run an external cloud controller manager");
     static final Option<Boolean> DISABLE_KUBE_PROXY = COMPONENTS
             .flag("disable-kube-proxy", BOOLEAN)
+            .scope(Scope.SITE)
             .help("Disable the service proxy, to use a replacement such as Cilium");
-    static final Option<Boolean> DISABLE_NETWORK_POLICY =
-            COMPONENTS.flag("disable-network-policy", BOOLEAN).help("Disable the enforcement of NetworkPolicies");
+    static final Option<Boolean> DISABLE_NETWORK_POLICY = COMPONENTS
+            .flag("disable-network-policy", BOOLEAN)
+            .scope(Scope.SITE)
+            .help("Disable the enforcement of NetworkPolicies");
     static final Option<Boolean> DISABLE_HELM_CONTROLLER = COMPONENTS
             .flag("disable-helm-controller", BOOLEAN)
+            .scope(Scope.SITE)
             .help("Disable the Helm controller, which installs HelmCharts");
     static final Option<Boolean> DISABLE_APISERVER =
             COMPONENTS.flag("disable-apiserver", BOOLEAN).help("Do not offer the Kubernetes API to other hosts");
@@ -210,25 +237,31 @@ public final class ServerOptions {
             COMPONENTS.flag("disable-agent", BOOLEAN).help("Do not run a kubelet on this server");
     static final Option<Boolean> SECRETS_ENCRYPTION = COMPONENTS
             .flag("secrets-encryption", BOOLEAN)
+            .scope(Scope.SITE_AT_CREATION)
             .help("Encrypt Secrets at rest; set it when the cluster is first started");
     static final Option<String> SECRETS_ENCRYPTION_PROVIDER = COMPONENTS
             .flag("secrets-encryption-provider", STRING)
+            .scope(Scope.SITE_AT_CREATION)
             .defaultValue("aescbc")
             .help("Encryption provider for Secrets: aescbc or secretbox");
     static final Option<Path> DEFAULT_LOCAL_STORAGE_PATH = COMPONENTS
             .flag("default-local-storage-path", PATH)
+            .scope(Scope.SITE)
             .computedDefault("DATA_DIR/storage")
             .help("Directory for volumes of the local-path StorageClass");
     static final Option<String> HELM_JOB_IMAGE = COMPONENTS
             .flag("helm-job-image", STRING)
+            .scope(Scope.SITE)
             .computedDefault("the bundled image")
             .help("Image of the Jobs that install HelmCharts");
     static final Option<String> HELM_CONTROLLER_ARG = COMPONENTS
             .flag("helm-controller-arg", ARGUMENTS)
+            .scope(Scope.SITE)
             .arguments(ComponentArguments::helmController)
             .help("Helm controller argument, as key=value");
     static final Option<Boolean> EMBEDDED_REGISTRY = COMPONENTS
             .flag("embedded-registry", BOOLEAN)
+            .scope(Scope.SITE)
             .help("Share images between nodes for the registries listed in registries.yaml");
     static final Option<Boolean> SUPERVISOR_METRICS =
             COMPONENTS.flag("supervisor-metrics", BOOLEAN).ignored().help("Serve metrics on the supervisor port");
@@ -273,6 +306,7 @@ public final class ServerOptions {
             .help("Number of scheduled snapshots to keep; 0 keeps all");
     static final Option<Path> ETCD_SNAPSHOT_DIR = SNAPSHOTS
             .flag("etcd-snapshot-dir", PATH)
+            .scope(Scope.NODE)
             .computedDefault("DATA_DIR/server/db/snapshots")
             .help("Directory to save snapshots in");
     static final Option<String> ETCD_SNAPSHOT_RECONCILE_INTERVAL = SNAPSHOTS
@@ -304,7 +338,7 @@ public final class ServerOptions {
             .flag("site-name", STRING)
             .variable("KVORUM_SITE_NAME")
             .computedDefault("kvorum- and a hash of the server CA")
-            .help("Name of this cluster in notifications; set it on all servers");
+            .help("Name of this cluster in notifications");
 
     private ServerOptions() {}
 

@@ -30,6 +30,7 @@ public record ServerRoles(boolean isWitness, boolean servesApi, boolean usesRemo
         boolean hasEtcd = !usesRemoteEtcd
                 && (isMember(server)
                         || settings.isOn(ServerOptions.CLUSTER_INIT)
+                        || settings.isSet(ServerOptions.BOOTSTRAP_EXPECT)
                         || (settings.isSet(ServerOptions.SERVER) && !hasOtherDatastore(settings, server)));
         boolean servesApi = !deferred.isOn(settings, ServerOptions.DISABLE_APISERVER)
                 || !applies(

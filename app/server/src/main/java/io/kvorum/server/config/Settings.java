@@ -6,7 +6,9 @@ import io.kvorum.model.OperatorError;
 import io.kvorum.server.config.Option.Kind;
 import io.kvorum.server.config.catalogue.IgnoredSetting;
 import io.kvorum.server.config.catalogue.Impact;
+import io.kvorum.site.SiteSettingsFile;
 import io.kvorum.status.UnsupportedSettings;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The merged values of all options. Flags override configuration files, which override environment variables. The install script moves
+ * The merged values of all options. Flags override configuration files, then environment variables, then the site's settings. The install script moves
  * secret flags into environment variables, because any user can read a command line; these variables keep the precedence of flags. Not
  * thread-safe.
  */
@@ -38,8 +40,13 @@ public final class Settings {
     private final OptionTable table;
     private final Map<String, String> environment;
     private boolean isReviewed;
+    private Local local = new Local(Map.of(), List.of(), List.of());
+    private Map<String, List<String>> siteValues = Map.of();
     private @Nullable LoadedFiles loadedFiles;
     private SortedMap<String, String> startAnnotations = Collections.emptySortedMap();
+
+    /** The result of reading the flags, files and variables. */
+    private record Local(Map<String, List<String>> values, List<String> problems, List<String> warnings) {}
 
     private Settings(OptionTable table, Map<String, String> environment) {
         this.table = table;
@@ -70,11 +77,68 @@ public final class Settings {
             Optional.ofNullable(variables.get(hidden)).ifPresent(value -> settings.values.put(hidden, value));
         }
         settings.values.putAll(flags);
-        if (settings.isOn(BackupOptions.DRILL)) {
-            BackupOptions.OF_THE_SITE.forEach(settings.values::remove);
-        }
-        table.options().filter(settings::isSet).forEach(settings::dropRejectedValues);
+        settings.addSiteValues(table.command().equals("server") ? settings.storedSiteValues() : Map.of());
         return settings;
+    }
+
+    private Map<String, List<String>> storedSiteValues() {
+        try {
+            return SiteSettingsFile.read(serverDirectory()).values();
+        } catch (OperatorError e) {
+            problem(String.valueOf(e.getMessage()));
+            return Map.of();
+        }
+    }
+
+    public Path serverDirectory() {
+        return get(NodeOptions.DATA_DIR).toAbsolutePath().resolve("server");
+    }
+
+    private void addSiteValues(Map<String, List<String>> site) {
+        local = new Local(Map.copyOf(values), List.copyOf(problems), List.copyOf(warnings));
+        siteValues = Map.copyOf(site);
+        table.options()
+                .filter(option -> option.isSiteWide() && site.containsKey(option.name()) && !isLocal(option))
+                .forEach(option -> values.put(option.name(), site.get(option.name())));
+        if (isOn(BackupOptions.DRILL)) {
+            BackupOptions.OF_THE_SITE.forEach(values::remove);
+        }
+        table.options().filter(this::isSet).forEach(this::dropRejectedValues);
+    }
+
+    /** Returns true if a flag, a file or a variable sets the option. */
+    boolean isLocal(Option<?> option) {
+        return local.values().containsKey(option.name())
+                || (option.equals(ServerOptions.AGENT_TOKEN)
+                        && local.values().containsKey(ServerOptions.AGENT_TOKEN_FILE.name()));
+    }
+
+    /** Returns these settings with other values of the site. */
+    public Settings withSiteValues(Map<String, List<String>> site) {
+        return site.equals(siteValues) ? this : copy(Map.of(), site);
+    }
+
+    /** Returns these settings as if they named a server to join, and a token. */
+    public Settings joining(URI server, String token) {
+        return copy(
+                Map.of(
+                        ServerOptions.SERVER.name(),
+                        List.of(server.toString()),
+                        ServerOptions.TOKEN.name(),
+                        List.of(token)),
+                siteValues);
+    }
+
+    private Settings copy(Map<String, List<String>> overrides, Map<String, List<String>> site) {
+        var copy = new Settings(table, environment);
+        copy.values.putAll(local.values());
+        copy.values.putAll(overrides);
+        copy.problems.addAll(local.problems());
+        copy.warnings.addAll(local.warnings());
+        copy.loadedFiles = loadedFiles;
+        copy.startAnnotations = startAnnotations;
+        copy.addSiteValues(site);
+        return copy;
     }
 
     private Map<String, List<String>> fromEnvironment() {
@@ -281,7 +345,7 @@ public final class Settings {
                 .toList();
     }
 
-    private List<String> texts(Option<?> option) {
+    List<String> texts(Option<?> option) {
         return values.getOrDefault(option.name(), List.of());
     }
 

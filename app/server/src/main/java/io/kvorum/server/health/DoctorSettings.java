@@ -6,6 +6,7 @@ import io.kvorum.snapshot.schedule.CronTimes;
 import io.kvorum.snapshots.SnapshotSettings;
 import io.kvorum.status.doctor.facts.HostPlan;
 import io.kvorum.status.doctor.facts.ServerProfile;
+import io.kvorum.status.rule.FlagDifference;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,6 +77,9 @@ public final class DoctorSettings {
         if (config.notifications().isEnabled()) {
             flags.put("site-name", config.notifications().siteName());
         }
+        config.site().options().describe().stream()
+                .filter(setting -> !flags.containsKey(setting.key()))
+                .forEach(setting -> flags.put(FlagDifference.ADVISORY + setting.key(), setting.value()));
         return flags;
     }
 

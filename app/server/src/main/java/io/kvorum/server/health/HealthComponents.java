@@ -10,7 +10,7 @@ import io.kvorum.status.monitor.ProblemMetric;
 import io.kvorum.supervisor.ServerComponent;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +20,18 @@ import org.jspecify.annotations.Nullable;
 public final class HealthComponents {
     private HealthComponents() {}
 
-    /** @param datastore null for embedded etcd */
+    /**
+     * @param datastore null for embedded etcd
+     * @param users creates the other components that read the status
+     */
     public static List<ServerComponent> create(
-            ServerContext context, @Nullable SelectedDatastore datastore, Consumer<StatusService> onStatus) {
+            ServerContext context,
+            @Nullable SelectedDatastore datastore,
+            Function<StatusService, List<ServerComponent>> users) {
         StatusService status = StatusStartup.create(context, datastore);
-        onStatus.accept(status);
+
         List<ServerComponent> components = new ArrayList<>(List.of(status));
+        components.addAll(users.apply(status));
         var history = new HealthHistory(context.config().serverDirectory().resolve("health-history"));
         components.add(new HealthMonitor(status, history, new ProblemMetric(context.metrics())));
         components.addAll(StatusPageStartup.create(context, status::status, history));

@@ -39,6 +39,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,7 @@ public final class EmbeddedEtcd implements ServerStore {
     private final StartAttempt attempt;
     private final HostRecord host;
     private StoreOrigin origin = StoreOrigin.DISK;
+    private BooleanSupplier holdsVersion = () -> false;
     private @Nullable ServerJoin join;
     private @Nullable EmbeddedStore store;
     private @Nullable JRaftLog startedLog;
@@ -79,6 +81,12 @@ public final class EmbeddedEtcd implements ServerStore {
         this.config = config;
         this.parts = parts;
         this.clock = clock;
+    }
+
+    /** Keeps the cluster version from rising while this server may return to an earlier release. */
+    public EmbeddedEtcd holdingVersionWhile(BooleanSupplier condition) {
+        holdsVersion = condition;
+        return this;
     }
 
     private Path directory() {
@@ -112,7 +120,8 @@ public final class EmbeddedEtcd implements ServerStore {
         } else if (origin == StoreOrigin.DISK && host.hasMoved()) {
             log.requireConfirmation();
         }
-        EmbeddedStoreStartup.Opened opened = EmbeddedStoreStartup.start(config.controlPlane(), log, parts, clock);
+        EmbeddedStoreStartup.Opened opened =
+                EmbeddedStoreStartup.start(config.controlPlane(), log, parts, holdsVersion, clock);
         handover = new LeaderHandover(opened.store(), log);
         if (config.roles().isWitness()) {
             parts.started("leader handover", handover.startOnWitness());
@@ -141,11 +150,12 @@ public final class EmbeddedEtcd implements ServerStore {
         store().spaceMaintenance().start(config.isAutoDefragEnabled());
         serveClients(files, member);
         return new EtcdMembership(
-                config.serverDirectory(),
-                store(),
-                member,
-                config.listener().port(),
-                config.roles().servesApi());
+                        config.serverDirectory(),
+                        store(),
+                        member,
+                        config.listener().port(),
+                        config.roles().servesApi())
+                .replacing(config.site().replacement());
     }
 
     /** A witness publishes no client URL, by which the other members recognize it. */

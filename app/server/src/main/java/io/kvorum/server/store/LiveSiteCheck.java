@@ -1,13 +1,8 @@
 package io.kvorum.server.store;
 
-import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.membership.TrustedCluster;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.UrlHost;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -27,30 +22,13 @@ public final class LiveSiteCheck {
     public static void rejectSecondCluster(List<String> virtualAddresses, int port) {
         for (String address : virtualAddresses) {
             URI server = URI.create("https://" + UrlHost.of(address) + ":" + port);
-            if (acceptsConnections(new InetSocketAddress(address, port)) && isServer(server)) {
+            if (TrustedCluster.caIfServing(server, CONNECT_LIMIT).isPresent()) {
                 throw new OperatorError(
                         ("a cluster already serves the virtual IP %s, so this server does not create another one. To join that cluster,"
                                         + " replace --cluster-init with: --server %s --token TOKEN, where TOKEN is in server/token on a"
                                         + " running server. For a separate cluster, choose another --virtual-ip")
                                 .formatted(address, server));
             }
-        }
-    }
-
-    private static boolean acceptsConnections(InetSocketAddress address) {
-        try (var socket = new Socket(Proxy.NO_PROXY)) {
-            socket.connect(address, (int) CONNECT_LIMIT.toMillis());
-            return true;
-        } catch (IOException _) {
-            return false;
-        }
-    }
-
-    private static boolean isServer(URI server) {
-        try {
-            return TrustedCluster.unverifiedCa(server).contains("BEGIN CERTIFICATE");
-        } catch (ServerRequestFailed _) {
-            return false; // The conflict with another kind of host is reported once the server runs.
         }
     }
 }

@@ -37,6 +37,7 @@ final class OptionReferenceTest {
                 Flags of `k3s server` and `k3s agent`. You can also set each flag in `/etc/rancher/k3s/config.yaml`, without the dashes, and some as
                 [environment variables](environment-variables.md). Flags override the file, and the file overrides environment variables.
                 Repeat a list flag or separate its values with commas; repeat a key=value flag. `DATA_DIR` is the value of `--data-dir`.
+                A flag with the scope `site` is a [site setting](../operating/configuration.md#site-settings).
                 `OptionReferenceTest` generates this page from the code.
                 """);
         page.append("\n## Server flags\n");
@@ -138,13 +139,18 @@ final class OptionReferenceTest {
     private void flags(OptionTable table) {
         for (OptionTable.Group group : table.groups()) {
             page.append("\n### ").append(group.title()).append("\n\n");
-            header("flag", "type", "default", "variable", "description");
+            header("flag", "type", "default", "variable", "scope", "description");
             for (Option<?> option : group.options()) {
                 row(
                         names(option),
                         option.type().name(),
                         option.defaultText().map(OptionReferenceTest::code).orElse(option.shownDefault()),
                         code(option.variable().orElse("")),
+                        switch (option.scope()) {
+                            case NODE -> "node";
+                            case SITE -> "site";
+                            case SITE_AT_CREATION -> "site, at creation";
+                        },
                         option.help());
             }
         }

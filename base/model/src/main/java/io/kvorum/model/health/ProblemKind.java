@@ -344,6 +344,28 @@ public enum ProblemKind {
             "settings",
             "First correct what this problem or `k3s check-config` names on that node, then restart its service; pods keep running.",
             "k3s check-config"),
+    NODE_ROLLED_BACK(
+            "NodeRolledBack",
+            WARNING,
+            REPORTED,
+            "settings",
+            "Read the node's log for the cause. Repeat the change when it is corrected, or acknowledge this problem.",
+            "journalctl -u k3s -u k3s-agent -n 200"),
+    UPGRADE_FAILED(
+            "UpgradeFailed",
+            WARNING,
+            CLUSTER,
+            "settings",
+            "Correct the cause and try again, wait for the next release, or acknowledge this problem.",
+            "k3s upgrade --status"),
+    UPGRADE_RUNNING("UpgradeRunning", ADVICE, CLUSTER, "settings", "Wait until it ends.", "k3s upgrade --status"),
+    UPGRADE_POSTPONED(
+            "UpgradePostponed",
+            ADVICE,
+            CLUSTER,
+            "settings",
+            "Correct the cause. The site tries again every 15 minutes of its upgrade window.",
+            "k3s upgrade --dry-run"),
     NOTIFICATIONS_UNDELIVERED(
             "NotificationsUndelivered",
             ADVICE,
@@ -449,6 +471,13 @@ public enum ProblemKind {
             "backups",
             "Copy what the application needs, and then delete the directory.",
             "k3s kubectl get pv"),
+    VOLUME_NODE_REPLACED(
+            "VolumeNodeReplaced",
+            WARNING,
+            TENANT,
+            "backups",
+            "Restore the volumes with the command in the message, or delete their claims. The old host's disk still has the newest data.",
+            "k3s backup list"),
     VOLUME_RESTORE_PENDING(
             "VolumeRestorePending",
             WARNING,

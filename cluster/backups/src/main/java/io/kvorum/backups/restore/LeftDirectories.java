@@ -2,7 +2,8 @@ package io.kvorum.backups.restore;
 
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.NodeJobs;
-import io.kvorum.backups.state.SharedRecord;
+import io.kvorum.backups.state.BackupRecords;
+import io.kvorum.membership.SharedRecord;
 import io.kvorum.restic.job.NodeJob;
 import io.kvorum.restic.job.VolumeResult;
 import io.kvorum.store.Store;
@@ -19,7 +20,7 @@ public record LeftDirectories(List<Entry> entries) {
     public record Entry(String node, NodeJob.Volume volume, boolean hasData) {}
 
     public static SharedRecord<LeftDirectories> in(Store store) {
-        return new SharedRecord<>(store, "left-directories", LeftDirectories.class, new LeftDirectories(List.of()));
+        return BackupRecords.of(store, "left-directories", LeftDirectories.class, new LeftDirectories(List.of()));
     }
 
     static void record(Store store, RestoreRequest request) {

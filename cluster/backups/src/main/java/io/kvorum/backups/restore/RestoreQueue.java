@@ -1,6 +1,7 @@
 package io.kvorum.backups.restore;
 
-import io.kvorum.backups.state.SharedRecord;
+import io.kvorum.backups.state.BackupRecords;
+import io.kvorum.membership.SharedRecord;
 import io.kvorum.store.Store;
 import java.util.List;
 import java.util.Set;
@@ -13,7 +14,7 @@ public record RestoreQueue(List<RestoreRequest> requests) {
     static final String NAME = "restores";
 
     public static SharedRecord<RestoreQueue> in(Store store) {
-        return new SharedRecord<>(store, NAME, RestoreQueue.class, new RestoreQueue(List.of()));
+        return BackupRecords.of(store, NAME, RestoreQueue.class, new RestoreQueue(List.of()));
     }
 
     /** Returns the requests whose volumes do not have their data yet. */

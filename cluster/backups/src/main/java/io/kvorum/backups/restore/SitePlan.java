@@ -4,7 +4,7 @@ import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.BackupRetention;
 import io.kvorum.backups.repository.SavedVolume;
-import io.kvorum.backups.state.SharedRecord;
+import io.kvorum.backups.state.BackupRecords;
 import io.kvorum.backups.state.WriterRecord;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.model.Bytes;
@@ -168,11 +168,11 @@ public record SitePlan(
         if (item.value().length() == 0) {
             return record;
         }
-        if (key.startsWith(SharedRecord.PREFIX) && !key.equals(SharedRecord.PREFIX + WriterRecord.NAME)) {
+        if (key.startsWith(BackupRecords.PREFIX) && !key.equals(BackupRecords.PREFIX + WriterRecord.NAME)) {
             return encode(
                     item,
                     key,
-                    key.equals(SharedRecord.PREFIX + RestoreQueue.NAME)
+                    key.equals(BackupRecords.PREFIX + RestoreQueue.NAME)
                             ? JsonMapper.shared().writeValueAsString(new RestoreQueue(requests))
                             : "null");
         }

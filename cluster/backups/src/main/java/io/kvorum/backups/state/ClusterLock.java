@@ -1,5 +1,6 @@
 package io.kvorum.backups.state;
 
+import io.kvorum.membership.SharedRecord;
 import io.kvorum.model.task.Threads;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.store.Store;
@@ -43,7 +44,7 @@ public final class ClusterLock implements AutoCloseable {
     private volatile boolean isClosed;
 
     public ClusterLock(Store store, String name, String server) {
-        this.record = new SharedRecord<>(store, name + "-lock", Holder.class, new Holder("", 0));
+        this.record = BackupRecords.of(store, name + "-lock", Holder.class, new Holder("", 0));
         this.server = server;
     }
 

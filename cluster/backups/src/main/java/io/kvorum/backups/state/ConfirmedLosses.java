@@ -1,6 +1,7 @@
 package io.kvorum.backups.state;
 
 import io.kvorum.backups.repository.DataLoss;
+import io.kvorum.membership.SharedRecord;
 import io.kvorum.store.Store;
 import java.util.List;
 import java.util.stream.Stream;
@@ -10,7 +11,7 @@ public record ConfirmedLosses(List<String> ids) {
     private static final int MAX_IDS = 1000;
 
     public static SharedRecord<ConfirmedLosses> in(Store store) {
-        return new SharedRecord<>(store, "confirmed-losses", ConfirmedLosses.class, new ConfirmedLosses(List.of()));
+        return BackupRecords.of(store, "confirmed-losses", ConfirmedLosses.class, new ConfirmedLosses(List.of()));
     }
 
     public ConfirmedLosses with(List<DataLoss> losses) {

@@ -3,6 +3,7 @@ package io.kvorum.backups.state;
 import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.storage.BackupTarget;
+import io.kvorum.membership.SharedRecord;
 import io.kvorum.model.Sha256;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.snapshot.schedule.SaveRules;
@@ -64,7 +65,7 @@ public record TargetState(
     }
 
     public static SharedRecord<TargetState> in(Store store, BackupTarget target) {
-        return new SharedRecord<>(
+        return BackupRecords.of(
                 store, "targets/" + Sha256.hex(target.text()).substring(0, 16), TargetState.class, INITIAL);
     }
 

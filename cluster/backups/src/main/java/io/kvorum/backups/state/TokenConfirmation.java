@@ -1,5 +1,6 @@
 package io.kvorum.backups.state;
 
+import io.kvorum.membership.SharedRecord;
 import io.kvorum.model.Sha256;
 import io.kvorum.store.Store;
 import java.util.List;
@@ -25,7 +26,7 @@ public record TokenConfirmation(Store store) {
     }
 
     private SharedRecord<Confirmed> record() {
-        return new SharedRecord<>(store, "token", Confirmed.class, new Confirmed(""));
+        return BackupRecords.of(store, "token", Confirmed.class, new Confirmed(""));
     }
 
     /** No longer than the part that the key of the bootstrap data reveals. */

@@ -1,5 +1,6 @@
 package io.kvorum.backups.state;
 
+import io.kvorum.membership.SharedRecord;
 import io.kvorum.model.Revision;
 import io.kvorum.store.Store;
 import java.util.UUID;
@@ -28,6 +29,6 @@ public record WriterRecord(String id, String base, long restores) {
     }
 
     private static SharedRecord<WriterRecord> in(Store store) {
-        return new SharedRecord<>(store, NAME, WriterRecord.class, new WriterRecord("", "", 0));
+        return BackupRecords.of(store, NAME, WriterRecord.class, new WriterRecord("", "", 0));
     }
 }

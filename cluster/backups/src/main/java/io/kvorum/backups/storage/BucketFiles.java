@@ -48,9 +48,13 @@ final class BucketFiles implements RepositoryFiles, AutoCloseable {
 
     @Override
     public void write(String name, long length, InputStream content) throws IOException {
-        if (size(name).isPresent()) {
-            return;
+        if (size(name).isEmpty()) {
+            upload(name, length, content);
         }
+    }
+
+    /** Replaces an existing object. */
+    void upload(String name, long length, InputStream content) throws IOException {
         DiskReserve.MINIMUM.require(scratch, length);
         disk.call(TRANSFER_LIMIT, () -> {
             Path file = Files.createTempFile(scratch, "upload", "");

@@ -6,6 +6,7 @@ import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.DiskCalls;
 import io.kvorum.restic.DiskReserve;
 import io.kvorum.restic.RepositoryFiles;
+import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -98,6 +99,18 @@ public final class DirectoryFiles implements RepositoryFiles {
                 create(root.resolve(name), length, content);
             }
             return name;
+        });
+    }
+
+    /** Returns false if the directory is not mounted. */
+    boolean replace(String name, byte[] content) throws IOException {
+        return disk.call(LIMIT, () -> {
+            if (!mountProblem().isEmpty()) {
+                return false;
+            }
+            Directories.createPrivate(root.resolve(PARTIAL));
+            create(root.resolve(name), content.length, new ByteArrayInputStream(content));
+            return true;
         });
     }
 

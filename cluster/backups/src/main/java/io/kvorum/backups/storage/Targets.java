@@ -12,6 +12,7 @@ import io.kvorum.restic.Subtree;
 import io.kvorum.snapshots.S3Options;
 import io.kvorum.supervisor.RequestRejected;
 import io.kvorum.supervisor.Route;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
@@ -82,6 +83,18 @@ public final class Targets {
                 bucket == null ? onServers(target) : List.of(new Location("", guarded(bucket), "", 0));
         Directories.createPrivate(scratch);
         return new OpenTarget(target, locations, host.programs(), scratch, bucket == null ? () -> {} : bucket::close);
+    }
+
+    /** Writes a small file in place of an earlier one. Returns false if the target is a directory that this server has not mounted. */
+    public boolean replace(BackupTarget target, String name, byte[] content) throws IOException {
+        if (!target.isS3()) {
+            return directory(target.text()).replace(name, content);
+        }
+        Directories.createPrivate(host.scratch());
+        try (var bucket = new BucketFiles(target.s3Settings(s3.get()), new BandwidthLimit(0), host.scratch())) {
+            bucket.upload(name, content.length, new ByteArrayInputStream(content));
+            return true;
+        }
     }
 
     private RepositoryFiles guarded(RepositoryFiles files) {

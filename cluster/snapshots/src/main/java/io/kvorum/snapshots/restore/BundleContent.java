@@ -29,6 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
 public record BundleContent(String token, SortedMap<String, String> files) {
     private static final long MAX_BYTES = 16L << 20;
     private static final int MAX_FILES = 1000;
+    private static final String SITE_SETTINGS = "config/site-settings";
     private static final Pattern NAME = Pattern.compile("(config|manifests)(/[A-Za-z0-9_][A-Za-z0-9._ @+-]*)+");
     /** The host-specific settings. */
     private static final Set<String> OF_ONE_MACHINE =
@@ -41,6 +42,9 @@ public record BundleContent(String token, SortedMap<String, String> files) {
     /** @param config such as {@code /etc/rancher/k3s} */
     public record Directories(Path config, Path manifests) {
         Path place(String name) {
+            if (name.equals(SITE_SETTINGS)) {
+                return manifests.resolveSibling("site-settings");
+            }
             int slash = name.indexOf('/');
             return (name.startsWith("config/") ? config : manifests).resolve(name.substring(slash + 1));
         }
@@ -54,6 +58,9 @@ public record BundleContent(String token, SortedMap<String, String> files) {
                 files.put(
                         "config/" + each, Files.readString(directories.config().resolve(each)));
             }
+        }
+        if (Files.isRegularFile(directories.place(SITE_SETTINGS))) {
+            files.put(SITE_SETTINGS, Files.readString(directories.place(SITE_SETTINGS)));
         }
         add("config/config.yaml.d", directories.config().resolve("config.yaml.d"), files);
         add("manifests", directories.manifests(), files);

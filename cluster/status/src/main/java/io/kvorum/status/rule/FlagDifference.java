@@ -14,6 +14,9 @@ import java.util.TreeMap;
  * @param others the servers that have the usual value
  */
 public record FlagDifference(String flag, String node, String value, String usual, List<String> others) {
+    /** Marks the name of a flag that may differ on purpose, so that a difference is only advice. */
+    public static final String ADVISORY = "site:";
+
     /** Compares each flag among the servers that report it. */
     public static List<FlagDifference> among(Map<String, ? extends Map<String, String>> flagsByNode) {
         SortedMap<String, SortedMap<String, String>> valuesByFlag = new TreeMap<>();
@@ -35,9 +38,17 @@ public record FlagDifference(String flag, String node, String value, String usua
         return differences;
     }
 
+    public String name() {
+        return flag.replace(ADVISORY, "");
+    }
+
+    public boolean isAdvice() {
+        return flag.startsWith(ADVISORY);
+    }
+
     public String describe() {
         return "--%s is %s on %s, but %s on %s"
-                .formatted(flag, shown(value), node, shown(usual), String.join(", ", others));
+                .formatted(name(), shown(value), node, shown(usual), String.join(", ", others));
     }
 
     private static String shown(String value) {

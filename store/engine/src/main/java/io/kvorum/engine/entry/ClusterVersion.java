@@ -4,12 +4,14 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.Member;
+import io.kvorum.raft.MemberId;
 import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -50,6 +52,8 @@ public final class ClusterVersion implements AutoCloseable {
      */
     private volatile long reported = FIRST;
 
+    private volatile BooleanSupplier isHeld = () -> false;
+
     /**
      * @param others queries the version of each other member; empty for one that does not respond
      * @param raise proposes a version if this member is the leader
@@ -70,8 +74,13 @@ public final class ClusterVersion implements AutoCloseable {
         return log.members().stream()
                 .map(Member::id)
                 .filter(member -> !member.equals(log.self()))
-                .map(member -> ask(question -> log.ask(member, question, TIMEOUT)))
+                .map(member -> ofMember(log, member))
                 .toList();
+    }
+
+    /** Returns empty if the member does not respond. */
+    public static OptionalLong ofMember(ReplicatedLog log, MemberId member) {
+        return ask(question -> log.ask(member, question, TIMEOUT));
     }
 
     static OptionalLong ask(UnaryOperator<Bytes> member) {
@@ -86,13 +95,22 @@ public final class ClusterVersion implements AutoCloseable {
     }
 
     /** Responds to a version query. Returns empty for another type of query. */
-    public static Optional<Bytes> answer(Bytes question) {
+    public Optional<Bytes> answer(Bytes question) {
         if (new ByteReader(question).number() != QUESTION) {
             return Optional.empty();
         }
         var answer = new ByteWriter(16);
-        answer.number(SUPPORTED - 1);
+        answer.number(offered() - 1);
         return Optional.of(answer.toBytes());
+    }
+
+    /** Keeps the cluster at its version while the condition holds, so that this member can return to an earlier release. */
+    public void holdWhile(BooleanSupplier condition) {
+        isHeld = condition;
+    }
+
+    private long offered() {
+        return isHeld.getAsBoolean() ? Math.max(FIRST, recorded.getAsLong()) : SUPPORTED;
     }
 
     /** The reason why this release cannot use data of that version, if there is one. */
@@ -111,7 +129,7 @@ public final class ClusterVersion implements AutoCloseable {
 
     void update() {
         List<OptionalLong> versions = others.get();
-        if (recorded.getAsLong() < SUPPORTED && areAllAtLeast(SUPPORTED, versions)) {
+        if (!isHeld.getAsBoolean() && recorded.getAsLong() < SUPPORTED && areAllAtLeast(SUPPORTED, versions)) {
             raise.accept(SUPPORTED);
         }
         reported = versions.stream().flatMapToLong(OptionalLong::stream).reduce(SUPPORTED, Math::min);

@@ -1,5 +1,6 @@
 package io.kvorum.engine.member;
 
+import io.kvorum.engine.entry.ClusterVersion;
 import io.kvorum.engine.request.Proposer;
 import io.kvorum.engine.state.CurrentReplica;
 import io.kvorum.model.UrlHost;
@@ -174,6 +175,11 @@ public final class Members {
 
     private static boolean disjoint(List<String> some, List<String> others) {
         return some.stream().noneMatch(others::contains);
+    }
+
+    /** Returns true if this very member responds, unlike a test of its address. */
+    public boolean responds(MemberId id) {
+        return id.equals(log.self()) || ClusterVersion.ofMember(log, id).isPresent();
     }
 
     /** Promotes a learner to a voter. */

@@ -118,7 +118,7 @@ class AutomaticDefragmentationTest {
     void defragmentationQueryIsNotMistakenForAVersionQueryOrALeaseRenewal() {
         Bytes query = MemberDefragmenter.query(1, false);
 
-        assertThat(ClusterVersion.answer(query)).isEmpty();
+        assertThat(new ClusterVersion(List::of, () -> 0, _ -> {}).answer(query)).isEmpty();
         assertThat(ForwardedRenewals.answer(query, _ -> {
                     throw new AssertionError("treated as a lease renewal");
                 }))

@@ -30,8 +30,8 @@ class ClusterVersionTest {
     });
     private static final OptionalLong FIRST = ClusterVersion.ask(_ -> Bytes.EMPTY);
     private static final OptionalLong SECOND = ClusterVersion.ask(_ -> Bytes.wrap(new byte[] {1}));
-    private static final OptionalLong THIS =
-            ClusterVersion.ask(question -> ClusterVersion.answer(question).orElseThrow());
+    private static final OptionalLong THIS = ClusterVersion.ask(question ->
+            new ClusterVersion(List::of, () -> 0, _ -> {}).answer(question).orElseThrow());
 
     @TempDir
     private Path directory;
@@ -129,5 +129,24 @@ class ClusterVersionTest {
             replica.get().flush();
         }
         assertThatThrownBy(() -> TestStore.in(directory)).hasMessageContaining("upgrade this server");
+    }
+
+    @Test
+    void aMemberThatMayRollBackKeepsTheVersion() {
+        var held = new ClusterVersion(List::of, recorded::get, recorded::set);
+        long before = recorded.get();
+        held.holdWhile(() -> true);
+        held.update();
+        new ClusterVersion(
+                        () -> List.of(ClusterVersion.ask(
+                                question -> held.answer(question).orElseThrow())),
+                        recorded::get,
+                        recorded::set)
+                .update();
+        assertThat(recorded).hasValue(before);
+
+        held.holdWhile(() -> false);
+        held.update();
+        assertThat(recorded).hasValue(ClusterVersion.SUPPORTED);
     }
 }

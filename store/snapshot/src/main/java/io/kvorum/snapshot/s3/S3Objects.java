@@ -106,7 +106,7 @@ public final class S3Objects implements AutoCloseable {
         for (int count = 0; count < MAX_PAGES; count++) {
             String from = next;
             ListObjectsV2Response page = attempt(() -> client.listObjectsV2(request -> request.bucket(bucket())
-                    .prefix(key(directory) + "/")
+                    .prefix(key(directory.isEmpty() ? "" : directory + "/"))
                     .delimiter(delimiter)
                     .continuationToken(from)
                     .overrideConfiguration(this::limit)));

@@ -102,6 +102,17 @@ final class CommandsTestedElsewhere {
                         "k3s restic -r /mnt/usb/REPOSITORY restore SNAPSHOT:/volume --target DIRECTORY")
                 .forEach(command -> reasons.put(command, "BackupTest or BackupFaultsTest runs it"));
         reasons.put("k3s backup restore --backup-target TARGET --token TOKEN --drill", "BackupSequenceTest runs it");
+        Stream.of(
+                        "k3s upgrade",
+                        "k3s upgrade --dry-run",
+                        "k3s site get",
+                        "k3s site set",
+                        "k3s site list",
+                        "k3s site list TARGET",
+                        "k3s site set bootstrap-expect=3",
+                        "k3s site set backup-retention=30 site-name=shop-17",
+                        "k3s site set upgrade-channel=stable 'upgrade-window=Mon-Thu 02:00-05:00'")
+                .forEach(command -> reasons.put(command, "UnattendedSiteTest runs it, with other values"));
         reasons.put("k3s crictl", "ContainerRuntimeTest runs crictl with an external runtime");
         reasons.put("k3s secrets-encrypt", "names the command, whose subcommands this test runs");
         reasons.put("kubectl get pods", "most end-to-end tests run it");

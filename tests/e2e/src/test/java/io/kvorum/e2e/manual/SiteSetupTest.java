@@ -65,6 +65,7 @@ final class SiteSetupTest {
 
     private void configure(Receiver receiver) throws IOException {
         String configuration = commands.file("site-name:")
+                .replace("TOKEN", commands.run("h1", "openssl rand -hex 24").strip())
                 .replace("VIRTUAL_IP", virtualIp)
                 .replace("NOTIFY_URL", receiver.url())
                 .replace("HEARTBEAT_URL", receiver.url());
@@ -77,15 +78,19 @@ final class SiteSetupTest {
     }
 
     private void install() {
-        assertThat(commands.run("h1", "curl -sfL http://ADDRESS/install.sh | sh -s - server --cluster-init"))
-                .contains("verified the signature");
-        commands.useToken(hosts.root("h1", commands.text("cat /var/lib/rancher/k3s/server/token"))
-                .strip());
-        for (String host : List.of("h2", "h3")) {
-            commands.run(
-                    host,
-                    "curl -sfL http://ADDRESS/install.sh | sh -s - server --server https://FIRST:6443 --token K10...");
+        for (String host : List.of("h2", "h1", "h3")) {
+            assertThat(commands.run(host, "curl -sfL http://ADDRESS/install.sh | sh -s - server"))
+                    .contains("verified the signature");
         }
+        Await.until(
+                "three nodes",
+                INSTALL,
+                () -> hosts.tryRoot("h1", "kubectl get nodes -o name")
+                                .out()
+                                .lines()
+                                .count()
+                        == 3,
+                () -> hosts.journal("h1"));
     }
 
     private void runApplication() throws IOException {

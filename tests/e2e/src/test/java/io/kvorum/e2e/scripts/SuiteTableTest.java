@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Checks tests/check/suites against the repository. */
 final class SuiteTableTest {
     private static final String NAMES_IN_RELEASE_1_0 = """
-            ha health logs upgrade site-upgrade backup volumes drbd-faults-1 drbd-faults-2 shapes runbook pages settings traefik
+            ha health logs upgrade site-upgrade unattended backup volumes drbd-faults-1 drbd-faults-2 shapes runbook pages settings traefik
             differential clients helm testkit postgres simulation torture damage power disks soak hardened isolation fuzz vm
             vm-features vm-quickstart arm64""";
 

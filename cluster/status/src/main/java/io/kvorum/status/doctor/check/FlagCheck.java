@@ -24,7 +24,7 @@ final class FlagCheck {
                         difference.describe(),
                         "The cluster's behaviour depends on which server is the leader or receives a request. If the flag is on the service's command line, change it there instead.",
                         difference.node(),
-                        fix(difference.flag(), difference.usual()))));
+                        fix(difference.name(), difference.isAdvice() ? "" : difference.usual()))));
         return result.build("all servers have the same cluster-wide flags");
     }
 

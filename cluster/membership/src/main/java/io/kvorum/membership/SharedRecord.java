@@ -1,4 +1,4 @@
-package io.kvorum.backups.state;
+package io.kvorum.membership;
 
 import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.Bytes;
@@ -8,9 +8,9 @@ import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Compare;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
-import io.kvorum.restic.BackupFailed;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Store;
+import io.kvorum.store.StoreException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -18,8 +18,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A JSON value in the datastore. A missing, empty or malformed value reads as the initial one. Thread-safe. */
-public record SharedRecord<T>(Store store, String name, Class<T> type, T initial) {
-    public static final String PREFIX = "/kvorum/backup/";
+public record SharedRecord<T>(Store store, String path, Class<T> type, T initial) {
 
     private static final int MAX_CONFLICTS = 50;
 
@@ -55,7 +54,7 @@ public record SharedRecord<T>(Store store, String name, Class<T> type, T initial
                 return after;
             }
         }
-        throw new BackupFailed("the record %s keeps changing".formatted(PREFIX + name));
+        throw new StoreException.Busy();
     }
 
     private Optional<KeyValue> item(Consistency consistency) {
@@ -73,6 +72,6 @@ public record SharedRecord<T>(Store store, String name, Class<T> type, T initial
     }
 
     private Key key() {
-        return Key.of(PREFIX + name);
+        return Key.of(path);
     }
 }

@@ -1,0 +1,120 @@
+package io.kvorum.backups;
+
+import io.kvorum.backups.storage.BackupTarget;
+import io.kvorum.http.client.ServerJson;
+import io.kvorum.model.EnvironmentFailed;
+import io.kvorum.model.Sha256;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.status.ClusterStatus;
+import io.kvorum.status.SiteSummary;
+import io.kvorum.supervisor.ServerComponent;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Writes the {@link SiteSummary} to the buckets and directories of the backups. Without such a target, it starts nothing. Thread-safe. */
+final class SiteSummaries implements ServerComponent {
+    static final String DIRECTORY = "sites";
+    static final String FILE = "/summary.json";
+
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration MAX_AGE = Duration.ofMinutes(15);
+
+    private record Written(SiteSummary content, long nanos) {}
+
+    private final BackupContext context;
+    private final Supplier<ClusterStatus> status;
+    private final List<BackupTarget> targets;
+    private final Map<BackupTarget, Written> written = new HashMap<>();
+    private final BackgroundTask task = BackgroundTask.named("site-summary")
+            .after(CHECK_INTERVAL)
+            .every(CHECK_INTERVAL)
+            .deadline(Duration.ofHours(1))
+            .backoff(CHECK_INTERVAL, Duration.ofMinutes(5))
+            .expecting(IOException.class, EnvironmentFailed.class)
+            .build(this::write);
+
+    SiteSummaries(BackupContext context, Supplier<ClusterStatus> status) {
+        this.context = context;
+        this.status = status;
+        this.targets = context.settings().targets().stream()
+                .filter(target -> !target.isPeers() && !context.settings().isDrill())
+                .toList();
+    }
+
+    @Override
+    public String name() {
+        return "site summaries";
+    }
+
+    @Override
+    public void start() {
+        if (!targets.isEmpty()) {
+            task.start();
+        }
+    }
+
+    /** One server writes to a bucket, even without a quorum. Each one writes to the directories that it has mounted. */
+    private void write() throws IOException {
+        ClusterStatus current = status.get();
+        SiteSummary summary = SiteSummary.of(current);
+        boolean isFirst = current.servers().stream()
+                .filter(server -> server.isReachable() && !server.role().equals("witness"))
+                .map(ClusterStatus.Server::name)
+                .sorted()
+                .limit(1)
+                .allMatch(current.reportedBy()::equals);
+        String file = DIRECTORY + "/" + directoryOf(summary.site()) + FILE;
+        List<String> failures = new ArrayList<>();
+        for (BackupTarget target : targets) {
+            try {
+                if ((isFirst || !target.isS3())
+                        && isDue(target, summary)
+                        && context.targets().replace(target, file, ServerJson.write(summary))) {
+                    written.put(target, new Written(summary, System.nanoTime()));
+                }
+            } catch (IOException | EnvironmentFailed e) {
+                failures.add(target + ": " + e.getMessage());
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw new IOException("failed to write the site's summary to " + failures.getFirst());
+        }
+    }
+
+    private boolean isDue(BackupTarget target, SiteSummary summary) {
+        Written last = written.get(target);
+        return last == null
+                || System.nanoTime() - last.nanos() > MAX_AGE.toNanos()
+                || !outline(last.content()).equals(outline(summary));
+    }
+
+    private static List<String> outline(SiteSummary summary) {
+        return List.of(
+                summary.health(),
+                summary.version(),
+                summary.readyNodes() + "/" + summary.nodes(),
+                String.valueOf(summary.lastBackup()),
+                summary.problems().toString());
+    }
+
+    /** A long name that is not ASCII could exceed the limit of a file name. */
+    static String directoryOf(String site) {
+        String encoded = URLEncoder.encode(site, StandardCharsets.UTF_8)
+                .replace("*", "%2A")
+                .replace("+", "%20")
+                .replaceFirst("^[.]", "%2E");
+        return encoded.length() <= 200 ? encoded : Sha256.hex(site);
+    }
+
+    @Override
+    public void close() {
+        task.cancel();
+    }
+}

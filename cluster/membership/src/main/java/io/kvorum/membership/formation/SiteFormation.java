@@ -1,0 +1,184 @@
+package io.kvorum.membership.formation;
+
+import io.kvorum.http.client.ServerJson;
+import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.membership.Segment;
+import io.kvorum.membership.TrustedCluster;
+import io.kvorum.membership.formation.FormationFile.Role;
+import io.kvorum.pki.ServerToken;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Waits until a new host has found its cluster at the virtual IP, or is elected to create it. Used once, by the starting thread. */
+public final class SiteFormation {
+    private static final String MAGIC = "kvorum-formation-1";
+    private static final Duration ROUND = Duration.ofMillis(500);
+    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(1);
+    private static final int MAX_BYTES = 512;
+
+    /**
+     * The settings of a new host.
+     *
+     * @param own the node's address, and the port of the broadcasts
+     * @param site the API at the virtual IP
+     * @param hasData tests whether a restore has put a datastore on this host
+     */
+    public record Config(
+            FormationFile file,
+            ServerToken token,
+            int expected,
+            InetSocketAddress own,
+            URI site,
+            BooleanSupplier hasData) {}
+
+    private final Config config;
+    private final Consumer<String> onWait;
+    private final SiteKey key;
+    private final FounderElection election;
+    private final long startNanos = System.nanoTime();
+    private String reported = "";
+
+    /** @param onWait receives each new description of what the host waits for */
+    public SiteFormation(Config config, Consumer<String> onWait) {
+        this.config = config;
+        this.onWait = onWait;
+        this.key = new SiteKey(config.token().password());
+        this.election = new FounderElection(
+                config.expected(), config.file().vote().orElseGet(() -> Vote.none(ServerToken.newPassword(), 0)));
+    }
+
+    /** Returns the token with the verified hash of the cluster's CA, or empty if this host starts its own datastore. There is no timeout. */
+    public Optional<ServerToken> await() throws InterruptedException {
+        while (true) {
+            try {
+                return search();
+            } catch (IOException e) {
+                report("the network: " + e.getMessage());
+                Thread.sleep(CONNECT_LIMIT);
+            }
+        }
+    }
+
+    private Optional<ServerToken> search() throws IOException, InterruptedException {
+        var segment = new Segment(config.own());
+        InetSocketAddress destination = segment.destination()
+                .orElseThrow(() -> new IOException(config.own().getHostString() + " has no broadcast address"));
+        Optional<Role> role = config.file().role();
+        try (DatagramSocket socket = segment.listen(destination)) {
+            while (role.equals(Optional.of(Role.JOINER)) || !config.hasData().getAsBoolean()) {
+                Optional<String> ca = siteCa();
+                Optional<ServerToken> verified = ca.flatMap(this::verify);
+                if (verified.isPresent()) {
+                    config.file().write(Role.JOINER.name());
+                    return verified;
+                }
+                if (ca.isEmpty() && role.equals(Optional.of(Role.FOUNDER))) {
+                    break;
+                } else if (ca.isEmpty() && (role.isPresent() || config.token().caHash() != null)) {
+                    report("its cluster to respond at " + config.site());
+                } else if (ca.isEmpty() && isElected(segment, destination)) {
+                    config.file().write(Role.FOUNDER.name());
+                    break;
+                }
+                receive(socket);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> siteCa() {
+        return TrustedCluster.caIfServing(config.site(), CONNECT_LIMIT);
+    }
+
+    private Optional<ServerToken> verify(String caPem) {
+        String hash = ServerToken.hash(caPem);
+        String obstacle = "its token differs from this host's";
+        try {
+            if (hash.equalsIgnoreCase(config.token().caHash())
+                    || (config.token().caHash() == null
+                            && key.proves(
+                                    hash,
+                                    TrustedCluster.unverified(config.site())
+                                            .get(SiteKey.PROOF_PATH, ServerJson.Message.class)
+                                            .message()))) {
+                return Optional.of(
+                        new ServerToken(hash, "server", config.token().password()));
+            }
+        } catch (ServerRequestFailed e) {
+            obstacle = e.isRejection() ? "it does not have bootstrap-expect and a strong token" : "it does not respond";
+        }
+        report("the cluster at %s to accept it: %s".formatted(config.site(), obstacle));
+        return Optional.empty();
+    }
+
+    private boolean isElected(Segment segment, InetSocketAddress destination) throws IOException {
+        Vote before = election.own();
+        if (election.step(elapsed())) {
+            return true;
+        }
+        Vote own = election.own();
+        if (!own.equals(before)) {
+            config.file().write(own.text());
+        }
+        String text = prefix() + own.text();
+        segment.send((text + " " + key.sign(text)).getBytes(StandardCharsets.US_ASCII), destination);
+        report(
+                !own.candidate().isEmpty() && !own.isFor(own)
+                        ? "another new host to create the cluster at " + config.site()
+                        : "a cluster at %s, or for %d new hosts with the same token and virtual IP; it sees %d, including itself. The hosts need UDP port %d"
+                                .formatted(
+                                        config.site(),
+                                        config.expected(),
+                                        election.hosts(),
+                                        config.own().getPort()));
+        return false;
+    }
+
+    /** Sites on one segment may share a token. */
+    private String prefix() {
+        return "%s %s %d ".formatted(MAGIC, config.site(), config.expected());
+    }
+
+    private void receive(DatagramSocket socket) throws IOException, InterruptedException {
+        socket.setSoTimeout((int) ROUND.toMillis() / 4);
+        long endNanos = System.nanoTime() + ROUND.toNanos();
+        while (System.nanoTime() - endNanos < 0) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            var packet = new DatagramPacket(new byte[MAX_BYTES], MAX_BYTES);
+            try {
+                socket.receive(packet);
+            } catch (SocketTimeoutException _) {
+                continue;
+            }
+            String text = new String(packet.getData(), 0, packet.getLength(), StandardCharsets.US_ASCII);
+            int end = text.lastIndexOf(' ');
+            if (text.startsWith(prefix())
+                    && end > prefix().length()
+                    && key.verifies(text.substring(0, end), text.substring(end + 1))) {
+                Vote.parse(text.substring(prefix().length(), end)).ifPresent(vote -> election.hear(vote, elapsed()));
+            }
+        }
+    }
+
+    private Duration elapsed() {
+        return Duration.ofNanos(System.nanoTime() - startNanos);
+    }
+
+    private void report(String awaited) {
+        if (!awaited.equals(reported)) {
+            reported = awaited;
+            onWait.accept(awaited);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.kvorum.site;
+
+import io.kvorum.http.client.ServerJson;
+import io.kvorum.model.OperatorError;
+import io.kvorum.model.Sha256;
+import io.kvorum.pki.BackedUpFile;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import tools.jackson.core.JacksonException;
+
+/**
+ * The file {@code server/site-settings}, from which a server reads the site's settings before it has a datastore.
+ *
+ * @param inherited the values of the server through which this one has joined
+ * @param explicit those of {@code k3s site set}, which override them; an empty list stands for the default
+ * @param checksum of {@link SiteState#settings}; empty if there are none
+ */
+public record SiteSettingsFile(
+        Map<String, List<String>> inherited, Map<String, List<String>> explicit, String checksum) {
+    public static final SiteSettingsFile EMPTY = new SiteSettingsFile(Map.of(), Map.of(), "");
+
+    /** @throws OperatorError if the file is invalid, because the server must not start with other network or encryption settings */
+    public static SiteSettingsFile read(Path serverDirectory) {
+        Path file = serverDirectory.resolve("site-settings");
+        try {
+            return !Files.isReadable(serverDirectory)
+                    ? EMPTY
+                    : new BackedUpFile(file, "rw-------")
+                            .read()
+                            .map(text -> ServerJson.read(text.getBytes(StandardCharsets.UTF_8), SiteSettingsFile.class))
+                            .orElse(EMPTY);
+        } catch (JacksonException | UncheckedIOException _) {
+            throw new OperatorError("%s is unreadable or damaged; copy it from another server".formatted(file));
+        }
+    }
+
+    public void write(Path serverDirectory) {
+        new BackedUpFile(serverDirectory.resolve("site-settings"), "rw-------")
+                .write(new String(ServerJson.write(this), StandardCharsets.UTF_8) + "\n");
+    }
+
+    public static String checksumOf(String encrypted) {
+        return encrypted.isEmpty() ? "" : Sha256.hex(encrypted);
+    }
+
+    public SiteSettingsFile with(Map<String, List<String>> values, String encrypted) {
+        return new SiteSettingsFile(inherited, values, checksumOf(encrypted));
+    }
+
+    public SortedMap<String, List<String>> values() {
+        SortedMap<String, List<String>> values = new TreeMap<>(inherited);
+        values.putAll(explicit);
+        values.values().removeIf(List::isEmpty);
+        return values;
+    }
+
+    /** Hides the values. */
+    @Override
+    public String toString() {
+        return values().keySet().toString();
+    }
+}

@@ -1,0 +1,55 @@
+package io.kvorum.site.node;
+
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.site.NodeReport;
+import io.kvorum.site.Rollout;
+import io.kvorum.site.SiteRecord;
+import io.kvorum.site.SiteRollouts;
+import io.kvorum.site.SiteState;
+import java.io.IOException;
+import java.util.Optional;
+
+/** A node's access to the site's rollout. One thread calls it. */
+public interface RolloutLink {
+    /** Returns the running or the last rollout. If it is not running, it may be outdated unless {@code isCurrent} is set. */
+    Optional<Rollout> read(boolean isCurrent) throws IOException;
+
+    void report(Rollout rollout, NodeReport report) throws IOException;
+
+    static RolloutLink ofServer(SiteRecord record, String node, SettingsChange settings) {
+        return new RolloutLink() {
+            @Override
+            public Optional<Rollout> read(boolean isCurrent) throws IOException {
+                settings.follow(record);
+                SiteState seen = record.peek();
+                return Optional.ofNullable((isCurrent || seen.active().isPresent() ? record.read() : seen).rollout());
+            }
+
+            @Override
+            public void report(Rollout rollout, NodeReport report) {
+                record.report(rollout.id(), node, report);
+            }
+        };
+    }
+
+    static RolloutLink ofAgent(ServerClient servers) {
+        return new RolloutLink() {
+            @Override
+            public Optional<Rollout> read(boolean isCurrent) throws IOException {
+                return post(new SiteRollouts.Posted("", null));
+            }
+
+            @Override
+            public void report(Rollout rollout, NodeReport report) throws IOException {
+                var _ = post(new SiteRollouts.Posted(rollout.id(), report));
+            }
+
+            private Optional<Rollout> post(SiteRollouts.Posted posted) throws IOException {
+                return Optional.ofNullable(servers.send(ServerRequest.post(SiteRollouts.NODE_PATH, posted))
+                        .read(SiteRollouts.Progress.class)
+                        .rollout());
+            }
+        };
+    }
+}

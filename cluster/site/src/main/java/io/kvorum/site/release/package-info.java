@@ -1,0 +1,5 @@
+/** Finds, verifies and downloads releases. */
+@NullMarked
+package io.kvorum.site.release;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,93 @@
+package io.kvorum.e2e.unattended;
+
+import com.sun.net.httpserver.HttpServer;
+import io.kvorum.e2e.fixture.Lab;
+import io.kvorum.e2e.fixture.Shell;
+import io.kvorum.e2e.fixture.SystemdHosts;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Serves releases on the lab network, and counts the downloads of their binaries. Thread-safe. */
+final class ReleaseServer implements AutoCloseable {
+    private final Path directory;
+    private final HttpServer server;
+    private final List<String> downloads = new CopyOnWriteArrayList<>();
+    private final AtomicInteger build = new AtomicInteger(9_000_000);
+
+    ReleaseServer(Lab lab, Path directory) throws IOException {
+        this.directory = directory;
+        server = HttpServer.create(new InetSocketAddress(lab.testerAddress(), 0), 0, "/", exchange -> {
+            try (exchange) {
+                Path file = Path.of(directory + exchange.getRequestURI().getPath());
+                exchange.sendResponseHeaders(
+                        Files.isRegularFile(file) ? 200 : 404, Files.isRegularFile(file) ? Files.size(file) : -1);
+                if (Files.isRegularFile(file)) {
+                    downloads.add(exchange.getRequestURI().getPath());
+                    Files.copy(file, exchange.getResponseBody());
+                }
+            }
+        });
+        server.setExecutor(Thread::startVirtualThread);
+        server.start();
+    }
+
+    String url() {
+        return "http://%s:%d"
+                .formatted(
+                        server.getAddress().getHostString(), server.getAddress().getPort());
+    }
+
+    int downloads(String version) {
+        return Collections.frequency(downloads, "/download/" + version + "/k3s");
+    }
+
+    /** Publishes the same content as a later build, which unpacks into another directory. */
+    String publishCopy() {
+        return publish("sed \"1,/^exit 1$/s/^hash=.*/hash=$hash/\" stable/k3s", "");
+    }
+
+    /**
+     * Publishes a small binary that runs the unpacked release from another directory.
+     *
+     * @param atStart shell commands that it runs before a server
+     */
+    String publishVariant(String atStart) {
+        return publish("""
+            printf '#!/bin/sh\\nhash=%s\\ndata=/var/lib/rancher/k3s/data\\n' "$hash"
+            echo '[ -e $data/$hash/complete ] || { rm -rf $data/$hash $data/copy; cp -al $data/current/ $data/copy; mv $data/copy $data/$hash; }'
+            printf 'if [ "$1" = server ]; then :; %s\\nfi\\n' "$2"
+            echo 'export KVORUM_SELF=$(readlink -f "$0"); exec $data/$hash/bin/$(basename "$0" | sed "s/^[.].*/k3s/") "$@"'
+            echo 'exit 1'
+            """, atStart);
+    }
+
+    private String publish(String content, String argument) {
+        String version = "v1.36.0+kvorum" + build.incrementAndGet();
+        String script = """
+cd "$0/download"; hash=${1##*m}; rm -rf "$1"; mkdir "$1"
+{ %s
+} >"$1/k3s"
+cd "$1"; sha256sum k3s >sha256sum-amd64.txt; echo "$1" >../../channels/latest
+""".formatted(content);
+        new Shell()
+                .with("LC_ALL", "C")
+                .run(SystemdHosts.COMMAND, List.of("bash", "-ec", script, directory.toString(), version, argument))
+                .expectSuccess();
+        return version;
+    }
+
+    static String hashOf(String version) {
+        return version.substring(version.lastIndexOf('m') + 1);
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+    }
+}
