@@ -26,11 +26,15 @@ public final class ConnectionAcceptor implements AutoCloseable {
      * @param handler takes over a connection; must not block
      */
     public ConnectionAcceptor(String taskName, ServerSocket listener, Consumer<Socket> handler) {
+        this(BackgroundTask.named(taskName), listener, handler);
+    }
+
+    /** @param builder has the name of the task, and may select its thread */
+    public ConnectionAcceptor(BackgroundTask.Builder builder, ServerSocket listener, Consumer<Socket> handler) {
         this.address = listener.getLocalSocketAddress();
         this.listener = listener;
         this.handler = handler;
-        this.task = BackgroundTask.named(taskName)
-                .subject("port " + listener.getLocalPort())
+        this.task = builder.subject("port " + listener.getLocalPort())
                 .continuously()
                 .expecting(IOException.class)
                 .build(this::accept);
@@ -71,7 +75,7 @@ public final class ConnectionAcceptor implements AutoCloseable {
     /** Returns after the port is free. */
     @Override
     public void close() {
-        task.close();
+        task.cancel();
         synchronized (this) {
             try {
                 listener.close();
@@ -79,5 +83,6 @@ public final class ConnectionAcceptor implements AutoCloseable {
                 LOG.atDebug().setCause(e).log("failed to close a listener");
             }
         }
+        task.close();
     }
 }

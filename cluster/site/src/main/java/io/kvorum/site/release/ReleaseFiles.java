@@ -5,7 +5,6 @@ import io.kvorum.files.Directories;
 import io.kvorum.http.client.ServerClient;
 import io.kvorum.http.client.ServerRequest;
 import io.kvorum.model.Sha256;
-import io.kvorum.restic.DiskReserve;
 import io.kvorum.supervisor.RequestRejected;
 import io.kvorum.supervisor.Route;
 import java.io.IOException;
@@ -28,6 +27,7 @@ import java.util.function.BooleanSupplier;
 public record ReleaseFiles(Path directory) {
     private static final String PATH = "/v1-k3s/upgrade-binary";
     private static final long MAX_BYTES = 2L << 30;
+    private static final long UNPACKED_BYTES = 1L << 30;
     private static final int BLOCK_BYTES = 4 << 20;
 
     /** Passes the rest of a file to a reader. */
@@ -119,8 +119,9 @@ public record ReleaseFiles(Path directory) {
         for (int count = body.read(buffer); count >= 0; count = body.read(buffer)) {
             if (out.position() - checked >= BLOCK_BYTES) {
                 checked = out.position();
-                if (checked > MAX_BYTES || !DiskReserve.STANDARD.allows(directory, BLOCK_BYTES)) {
-                    throw new Unusable("the disk of %s has no space for the release".formatted(directory));
+                if (checked > MAX_BYTES || directory.toFile().getUsableSpace() < UNPACKED_BYTES) {
+                    throw new Unusable("the disk of %s needs 1 GiB beyond the download, to unpack the release"
+                            .formatted(directory));
                 }
                 // Dirty pages would delay the datastore's next sync.
                 out.force(false);

@@ -16,15 +16,22 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The UDP and TCP listeners of a DNS server. Each query runs on a separate virtual thread. One owner opens and closes it. */
+/**
+ * The UDP and TCP listeners of a DNS server. It uses platform threads, because the start of the controllers can keep all virtual threads
+ * waiting for seconds on a slow host. Only the queries beyond those threads get virtual ones. One owner opens and closes it.
+ */
 final class DnsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DnsServer.class);
     /** The limit on concurrent UDP queries. Further queries are dropped, as with a full socket buffer, and clients retry. */
@@ -34,6 +41,7 @@ final class DnsServer implements AutoCloseable {
     private static final int MAX_CONNECTIONS = 256;
 
     private static final int IDLE_MILLIS = 10_000;
+    private static final int PLATFORM_THREADS = 8;
     private static final int LARGEST_QUESTION = 4096;
     /** The time in which a packet that the kernel has accepted reaches the server. */
     private static final Duration ARRIVAL = Duration.ofMillis(50);
@@ -42,7 +50,16 @@ final class DnsServer implements AutoCloseable {
 
     private final Responder responder;
     private final InetSocketAddress address;
-    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(Threads.virtual("dns-query"));
+    private final ExecutorService overflow = Executors.newThreadPerTaskExecutor(Threads.virtual("dns-query"));
+    private final ExecutorService threads = new ThreadPoolExecutor(
+            0,
+            PLATFORM_THREADS,
+            1,
+            TimeUnit.MINUTES,
+            new SynchronousQueue<>(),
+            Threads.platform("dns-query"),
+            (task, _) -> overflow.execute(task));
+    private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
     private final Semaphore questionSpace = new Semaphore(MAX_QUESTIONS);
     private final Semaphore connectionSpace = new Semaphore(MAX_CONNECTIONS);
     /** Used only by the receiver. */
@@ -53,15 +70,17 @@ final class DnsServer implements AutoCloseable {
     /** Replaced under this object's lock. */
     private volatile DatagramSocket datagrams;
 
-    private DnsServer(Responder responder, DatagramSocket datagrams, ServerSocket connections) {
+    private DnsServer(Responder responder, DatagramSocket datagrams, ServerSocket listener) {
         this.responder = responder;
         this.datagrams = datagrams;
         this.address = (InetSocketAddress) datagrams.getLocalSocketAddress();
         this.receiver = BackgroundTask.named("dns-udp")
                 .continuously()
                 .expecting(IOException.class)
+                .onPlatformThread()
                 .build(this::receive);
-        this.acceptor = new ConnectionAcceptor("dns-tcp", connections, this::accept);
+        this.acceptor =
+                new ConnectionAcceptor(BackgroundTask.named("dns-tcp").onPlatformThread(), listener, this::accept);
         receiver.start();
     }
 
@@ -138,6 +157,7 @@ final class DnsServer implements AutoCloseable {
 
     private void accept(Socket socket) {
         if (connectionSpace.tryAcquire()) {
+            connections.add(socket);
             execute(connectionSpace, () -> converse(socket));
         } else {
             abort(socket);
@@ -157,6 +177,8 @@ final class DnsServer implements AutoCloseable {
         } catch (IOException ended) {
             // The client closed the connection or was idle for too long.
             LOG.atTrace().log("DNS connection closed");
+        } finally {
+            connections.remove(socket);
         }
     }
 
@@ -213,11 +235,14 @@ final class DnsServer implements AutoCloseable {
 
     @Override
     public void close() {
-        receiver.close();
+        receiver.cancel();
         synchronized (this) {
             datagrams.close();
         }
+        receiver.close();
         acceptor.close();
+        connections.forEach(DnsServer::abort);
         threads.shutdownNow();
+        overflow.shutdownNow();
     }
 }

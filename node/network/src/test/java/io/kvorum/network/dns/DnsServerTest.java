@@ -18,6 +18,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,26 @@ class DnsServerTest {
             assertThat(answer.getHeader().getFlag(Flags.AA)).isTrue();
             assertThat(addresses(answer)).containsExactly("10.43.0.1");
             assertThat(answer.getSection(Section.ANSWER).getFirst().getTTL()).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void answersWhileOtherWorkOccupiesAllVirtualThreads() throws IOException {
+        Message query = query("kubernetes.default.svc.cluster.local.", Type.A);
+        var isOver = new AtomicBoolean();
+        try {
+            for (int i = 0; i < 2 * Runtime.getRuntime().availableProcessors(); i++) {
+                Thread.startVirtualThread(() -> {
+                    while (!isOver.get()) {
+                        Thread.onSpinWait();
+                    }
+                });
+            }
+
+            assertThat(addresses(udp(query))).containsExactly("10.43.0.1");
+            assertThat(addresses(tcp(query))).containsExactly("10.43.0.1");
+        } finally {
+            isOver.set(true);
         }
     }
 
