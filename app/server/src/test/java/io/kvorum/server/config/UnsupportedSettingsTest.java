@@ -143,7 +143,7 @@ final class UnsupportedSettingsTest {
         });
         var ports = ComponentArgument.of("ports", "list", "").withCheck(ValueCheck.ofEachItem(Integer::parseInt));
         List<ComponentArgument> declared = List.of(unit, size, ports);
-        var option = OptionGroup.ofServer("")
+        var option = OptionGroup.ofServer("", Option.Scope.NODE)
                 .flag("arg", OptionType.ARGUMENTS)
                 .arguments(() -> declared)
                 .help("");
