@@ -38,7 +38,7 @@ final class UnattendedSiteTest {
     private static final Pattern ONLY = Pattern.compile(System.getProperty("unattended.only", ""));
 
     @RegisterExtension
-    private static final SystemdHosts hosts = new SystemdHosts("unattended", "10.88.7", 4).withDhcp("dhcpcd,networkd");
+    private static final SystemdHosts hosts = new SystemdHosts("alone", "10.88.7", 4).withDhcp("dhcpcd,networkd");
 
     private static final Random random = new Random(SEED);
     private static UnattendedSite site;
