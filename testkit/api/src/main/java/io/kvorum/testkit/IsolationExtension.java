@@ -3,6 +3,7 @@ package io.kvorum.testkit;
 import io.kvorum.testkit.run.Applications;
 import io.kvorum.testkit.run.ClientGuard;
 import io.kvorum.testkit.run.Isolation;
+import io.kvorum.testkit.run.SpringContexts;
 import io.kvorum.testkit.run.TestRun;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ final class IsolationExtension
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
         if (context.getTestMethod().isEmpty() && isChecked(context)) {
-            guard.checkEnvironment(context.getRequiredTestClass());
+            guard.checkEnvironment();
             // Reading another field would initialize the class.
             guard.checkFields(
                     context.getRequiredTestClass(), field -> field.isAnnotationPresent(RegisterExtension.class));
@@ -55,6 +56,9 @@ final class IsolationExtension
     @Override
     public void beforeEach(ExtensionContext context) {
         check(context);
+        if (isChecked(context) && Applications.isSpringTest(context.getRequiredTestClass())) {
+            SpringContexts.checkBeans(context, ContextClusters.servers(context));
+        }
     }
 
     @Override

@@ -102,7 +102,9 @@ class IsolationTest {
                 "run ForeignField ForeignExtension ForeignBean OfficialDefault StaticPerTest UnmatchedFault",
                 "none PerTest",
                 "run Plain Parallel StaticExtension",
-                "run Enclosing Skipped StaticExtension MissingManifests");
+                "run Enclosing Skipped StaticExtension MissingManifests",
+                "run HiddenClient",
+                "run PlainForeignBean SharesForeignBean");
 
         assertThat(output.lines().filter(line -> line.startsWith("passed ")))
                 .as(output)
@@ -117,7 +119,9 @@ class IsolationTest {
                         "passed 1, failed 5",
                         "passed 0, failed 1",
                         "passed 5, failed 0",
-                        "passed 3, failed 1");
+                        "passed 3, failed 1",
+                        "passed 0, failed 1",
+                        "passed 1, failed 1");
         assertThat(output)
                 .as("passing tests log nothing")
                 .startsWith("passed 10")
@@ -125,7 +129,7 @@ class IsolationTest {
                         "ForeignField.client has a client for " + url,
                         "ForeignExtension.operator has a client for " + url,
                         "the bean client has a client for " + url,
-                        "UserClasses.officialDefault calls io.kubernetes.client.util.Config.defaultClient",
+                        "kvorum-testkit rejected a connection to " + url.replace("http://", ""),
                         "StaticPerTest.operator has a client that was created for another test cluster",
                         "the fault requests(\"create\", \"secrets\") of " + UserClasses.UnmatchedFault.class.getName()
                                 + ".test never matched",
@@ -140,7 +144,10 @@ class IsolationTest {
                 "KUBECONFIG",
                 directory.resolve("target/kvorum-testkit.kubeconfig").toString());
 
-        assertThat(run("run OfficialDefault")).contains("passed 1, failed 0");
+        environment.putAll(Map.of("KUBERNETES_NAMESPACE", "ci", "KUBERNETES_AUTH_TOKEN", "foreign"));
+
+        assertThat(run("run PlainFork", "run OfficialDefault Plain StaticExtension"))
+                .contains("passed 1, failed 0", "passed 3, failed 0");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.kvorum.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.javaoperatorsdk.operator.junit.HasKubernetesClient;
@@ -10,6 +11,7 @@ import io.kubernetes.client.openapi.ApiClient;
 import io.kubernetes.client.openapi.apis.CoreV1Api;
 import io.kubernetes.client.util.Config;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Objects;
@@ -256,6 +258,19 @@ final class UserClasses {
     @SpringJUnitConfig(ForeignApplication.class)
     static class ForeignBean extends Plain {}
 
+    static class IdleForeignApplication {
+        @Bean
+        KubernetesClient client() {
+            return foreignClient();
+        }
+    }
+
+    @SpringJUnitConfig(IdleForeignApplication.class)
+    static class PlainForeignBean extends Plain {}
+
+    @KvorumTest
+    static class SharesForeignBean extends PlainForeignBean {}
+
     @KvorumTest(cluster = KvorumTest.Cluster.PER_TEST)
     static class StaticPerTest extends Plain {
         @RegisterExtension
@@ -269,6 +284,29 @@ final class UserClasses {
             Callable<ApiClient> factory = UserClasses::officialDefault;
             assertThat(new CoreV1Api(factory.call()).listNode().execute().getItems())
                     .hasSize(1);
+        }
+    }
+
+    /** Keeps a client for the user's cluster where no check of fields finds it. */
+    @KvorumTest
+    static class HiddenClient {
+        @Test
+        void test() {
+            try (KubernetesClient client = new KubernetesClientBuilder()
+                    .withConfig(new ConfigBuilder()
+                            .withMasterUrl(System.getenv("USERS_CLUSTER"))
+                            .build())
+                    .build()) {
+                client.pods().list();
+            }
+        }
+    }
+
+    /** Has the reserved kubeconfig, but no Kvorum test in its JVM. */
+    static class PlainFork {
+        @Test
+        void test() {
+            assertThat(Path.of(System.getenv("KUBECONFIG"))).content().contains("server: http://127.0.0.1:");
         }
     }
 

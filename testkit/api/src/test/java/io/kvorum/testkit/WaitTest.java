@@ -1,11 +1,14 @@
 package io.kvorum.testkit;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +41,34 @@ class WaitTest {
         assertThatThrownBy(() -> now.field("spec.nodeSelector.disk", "")).isInstanceOf(AssertionError.class);
         assertThatThrownBy(() -> now.field("status.containerStatuses[0].state.terminated.exitCode", 0))
                 .isInstanceOf(AssertionError.class);
+    }
+
+    @Test
+    void everyKindOfWaitFailsUnlessItsStateIsReached() {
+        Samples.create(client, Samples.pod("web", "nodeSelector: {missing: label}"));
+        Wait pod = kvorum.await("pod", "web").within(Duration.ZERO);
+
+        assertThat(List.<ThrowingCallable>of(
+                        pod::deleted,
+                        () -> pod.condition("Ready"),
+                        () -> pod.field("status.phase", "Running"),
+                        () -> pod.field("spec.automountServiceAccountToken", false),
+                        () -> pod.field("spec.hostUsers", false),
+                        () -> kvorum.await("pod", "other").within(Duration.ZERO).exists()))
+                .allSatisfy(wait -> assertThat(catchThrowable(wait)).isInstanceOf(AssertionError.class));
+    }
+
+    @Test
+    void objectOfADefaultClientInAnotherNamespaceIsNotDeleted() {
+        Samples.create(client, Samples.configMap("own"));
+        try (KubernetesClient operator = UserClasses.defaultClient()) {
+            Samples.create(operator, Samples.configMap("generated"));
+
+            assertThatThrownBy(() -> kvorum.await("configmap", "generated")
+                            .within(Duration.ZERO)
+                            .deleted())
+                    .hasMessageContaining("default/generated");
+        }
     }
 
     @Test

@@ -83,7 +83,7 @@ public final class Commands implements UnaryOperator<List<String>> {
             case "close" -> close(token);
             case "remove-fault" -> removeFault(arguments.get(0));
             case "webhook-identity" -> webhookIdentity();
-            case "find-call" -> findCall(arguments);
+
             default -> run(command, session(token), arguments);
         };
     }
@@ -205,7 +205,12 @@ public final class Commands implements UnaryOperator<List<String>> {
         Duration timeout = Duration.parse(arguments.get(2));
         switch (arguments.get(3)) {
             case "exists" -> wait.exists(timeout);
-            case "deleted" -> wait.deleted(timeout);
+            case "deleted" ->
+                wait.deleted(
+                        timeout,
+                        () -> arguments.get(1).contains("/")
+                                ? List.of()
+                                : session.scopes().namespacesOfDefaultClients(session.scope()));
             case "condition" -> wait.condition(arguments.get(4), timeout);
             case "field" -> wait.field(arguments.get(4), arguments.get(5), timeout);
             default -> throw new AssertionError(wait.failure(arguments.get(4), timeout));
@@ -254,16 +259,5 @@ public final class Commands implements UnaryOperator<List<String>> {
     private List<String> webhookIdentity() {
         Identity identity = credentials().issueWebhookIdentity();
         return List.of(Base64.getEncoder().encodeToString(identity.key().getEncoded()), Pem.encode(identity.chain()));
-    }
-
-    /** The arguments are the test class, the methods to find, whether it starts an application, and the class directories. */
-    private static List<String> findCall(List<String> arguments) {
-        var search = new CallSearch(
-                arguments.stream().skip(3).map(Path::of).toList(),
-                List.of(arguments.get(1).split(",")));
-        return (Boolean.parseBoolean(arguments.get(2))
-                        ? search.fromApplicationAnd(arguments.get(0))
-                        : search.from(arguments.get(0)))
-                .stream().toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.testcluster;
 
+import io.kvorum.apimachinery.codec.Normalizer;
 import io.kvorum.apimachinery.schema.ObjectSchema;
 import io.kvorum.apimachinery.schema.ObjectSchema.FieldType;
 import io.kvorum.apimachinery.type.Catalogue;
@@ -16,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 /**
  * A value that a test expects in a field. Immutable.
  *
- * @param matchesOmitted true for a zero value in a field, which the API omits. An absent list item or map entry has no value.
+ * @param matchesOmitted true for a zero value in a field that cannot store one. Any other absent field has no value.
  */
 record FieldExpectation(JsonPointer pointer, String value, boolean matchesOmitted) {
     private static final Pattern STEP =
@@ -29,14 +30,15 @@ record FieldExpectation(JsonPointer pointer, String value, boolean matchesOmitte
         JsonPointer pointer = parse(path);
         String rejection = "%s can never have %s=%s: ".formatted(resource.kind(), path, value);
         FieldType type = new FieldType.Reference(resource.schema());
-        boolean isField = false;
+        boolean omitsZero = false;
         for (JsonPointer rest = pointer; !rest.matches(); rest = rest.tail()) {
-            isField = !(type instanceof FieldType.MapOf) && !rest.mayMatchElement();
+            omitsZero = type instanceof FieldType.Reference owner
+                    && Normalizer.omitsZero(owner.schema(), rest.getMatchingProperty());
             type = step(catalogue, type, rest, rejection);
         }
         check(type, value, rejection);
         boolean isText = type instanceof FieldType.Scalar scalar && scalar.form() == ObjectSchema.Form.STRING;
-        return new FieldExpectation(pointer, value, isField && (isText ? value.isEmpty() : ZEROS.contains(value)));
+        return new FieldExpectation(pointer, value, omitsZero && (isText ? value.isEmpty() : ZEROS.contains(value)));
     }
 
     /** An omitted field needs its parent, or {@code state.terminated.exitCode} would be 0 while the container runs. */

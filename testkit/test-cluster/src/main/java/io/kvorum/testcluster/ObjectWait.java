@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
@@ -53,8 +54,13 @@ final class ObjectWait {
         await("exist", timeout, Optional::isPresent);
     }
 
-    void deleted(Duration timeout) throws InterruptedException {
-        await("be deleted", timeout, Optional::isEmpty);
+    /** @param others further namespaces in which an object that was never found must not exist either */
+    void deleted(Duration timeout, Supplier<List<String>> others) throws InterruptedException {
+        var wasFound = new AtomicBoolean();
+        await("be deleted", timeout, found -> {
+            wasFound.compareAndSet(false, found.isPresent());
+            return found.isEmpty() && (wasFound.get() || findIn(others.get()).isEmpty());
+        });
     }
 
     /** Waits until the condition is true for the object's current generation. */
@@ -93,7 +99,11 @@ final class ObjectWait {
     }
 
     private Optional<ObjectNode> find() {
-        return namespaces.get().stream()
+        return findIn(namespaces.get());
+    }
+
+    private Optional<ObjectNode> findIn(List<String> searched) {
+        return searched.stream()
                 .flatMap(namespace -> reader.find(ClusterReader.path(path.type(), namespace, path.name())).stream())
                 .findFirst();
     }

@@ -52,6 +52,13 @@ public final class Normalizer {
         FOR_REQUESTS.object(schema, object);
     }
 
+    /** Returns true if the field is absent whenever it is zero. Optional fields and those of custom resources keep a zero. */
+    public static boolean omitsZero(String schema, String name) {
+        Struct struct = GoFields.BUILT_IN.struct(schema);
+        Field field = struct == null ? null : struct.fields().get(name);
+        return field != null && !field.isPointer();
+    }
+
     /** The names of the fields that every normalized object of the type has. */
     public static List<String> alwaysWritten(String schema) {
         Struct struct = GoFields.BUILT_IN.struct(schema);

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -59,9 +60,19 @@ final class CacheDirectory {
                     directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         }
         PosixFileAttributes attributes = view.readAttributes();
-        if (!attributes.owner().getName().equals(System.getProperty("user.name"))
+        if (!attributes.owner().equals(currentUser())
                 || !Collections.disjoint(attributes.permissions(), PosixFilePermissions.fromString("----w--w-"))) {
             throw new IOException("other users can write to " + directory);
+        }
+    }
+
+    /** A user ID need not have an account, and then has no name to compare. */
+    private static UserPrincipal currentUser() throws IOException {
+        Path own = Files.createTempFile("kvorum-", ".owner");
+        try {
+            return Files.getOwner(own);
+        } finally {
+            Files.delete(own);
         }
     }
 

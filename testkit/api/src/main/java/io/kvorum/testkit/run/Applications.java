@@ -14,11 +14,11 @@ public final class Applications {
     private Applications() {}
 
     public static boolean isApplicationTest(Class<?> testClass) {
-        return hasExtension(testClass, "org.springframework.") || isQuarkusTest(testClass);
+        return isSpringTest(testClass) || hasExtension(testClass, "io.quarkus.");
     }
 
-    static boolean isQuarkusTest(Class<?> testClass) {
-        return hasExtension(testClass, "io.quarkus.");
+    public static boolean isSpringTest(Class<?> testClass) {
+        return hasExtension(testClass, "org.springframework.");
     }
 
     /** Returns the object whose test methods run. Quarkus runs them on a bean instead of JUnit's instance. */

@@ -1,11 +1,7 @@
 package io.kvorum.testkit.run;
 
-import io.kvorum.testkit.process.Session;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
-import java.net.URI;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +13,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Fails a test whose clients would use a cluster of the user. Each check throws an {@link ExtensionConfigurationException}. Thread-safe. */
 public final class ClientGuard {
-    private static final String OPT_OUT = " If this is intended, set -Dkvorum.isolation=unchecked.";
-    private static final String CONFIG = "io.kubernetes.client.util.Config";
-    private static final String BUILDER = "io.kubernetes.client.util.ClientBuilder";
+    static final String OPT_OUT = " If this is intended, set -Dkvorum.isolation=unchecked.";
 
     private final TestRun run;
 
@@ -27,53 +21,13 @@ public final class ClientGuard {
         this.run = run;
     }
 
-    /** Checks the sources of a default configuration that this library cannot redirect. */
-    public void checkEnvironment(Class<?> testClass) {
+    /** Explains why default clients would be rejected. */
+    public void checkEnvironment() {
         if (Environment.setting("kubernetes.master").isPresent()) {
             throw new ExtensionConfigurationException(
                     "KUBERNETES_MASTER or -Dkubernetes.master is set, so default clients would not use the test cluster. Unset it, for example with Surefire's excludedEnvironmentVariables."
                             + OPT_OUT);
         }
-        if (Applications.isQuarkusTest(testClass)) {
-            Environment.quarkusServerSetting(testClass.getClassLoader()).ifPresent(name -> {
-                throw new ExtensionConfigurationException(name
-                        + " is set, so the application would not use the test cluster. Limit it to other profiles, for example with the prefix %prod."
-                        + OPT_OUT);
-            });
-        }
-        if (testClass.getClassLoader().getResource(CONFIG.replace('.', '/') + ".class") != null) {
-            Environment.officialClientSource()
-                    .ifPresent(source -> rejectCalls(
-                            testClass,
-                            source,
-                            CONFIG + ".defaultClient",
-                            BUILDER + ".defaultClient",
-                            BUILDER + ".standard"));
-            Environment.inClusterSource()
-                    .ifPresent(source -> rejectCalls(testClass, source, CONFIG + ".fromCluster", BUILDER + ".cluster"));
-        }
-    }
-
-    private void rejectCalls(Class<?> testClass, String source, String... methods) {
-        List<Object> arguments = new ArrayList<>(
-                List.of(testClass.getName(), String.join(",", methods), Applications.isApplicationTest(testClass)));
-        arguments.addAll(classDirectories(testClass));
-        List<String> calls = Session.withoutCluster(run).call("find-call", arguments.toArray());
-        if (!calls.isEmpty()) {
-            throw new ExtensionConfigurationException(
-                    "%s, which would use the cluster in %s. Inject an ApiClient, or let the build unset KUBERNETES_SERVICE_HOST and set KUBECONFIG to target/kvorum-testkit.kubeconfig, which the library then writes.%s"
-                            .formatted(calls.get(0), source, OPT_OUT));
-        }
-    }
-
-    private static List<Path> classDirectories(Class<?> testClass) {
-        return testClass
-                .getClassLoader()
-                .resources("")
-                .filter(url -> url.getProtocol().equals("file"))
-                .map(url -> Path.of(URI.create(url.toString())))
-                .distinct()
-                .toList();
     }
 
     /**
@@ -95,15 +49,18 @@ public final class ClientGuard {
 
     /** Checks that the default clients of extensions and applications use one of the test's own servers. */
     public void checkCluster(Object owner, List<String> servers) {
-        values(owner, field -> field.getAnnotations().length > 0).forEach((field, value) -> {
-            if (ClientServers.of(value)
-                    .filter(server -> run.wasDefaultServer(server) && !servers.contains(server))
-                    .isPresent()) {
-                throw new ExtensionConfigurationException(
-                        name(field)
-                                + " has a client that was created for another test cluster, or before this one started. Classes that share an application or run in parallel need the same @KvorumTest with cluster = SHARED. With PER_TEST, create the client or extension for each test, in an instance field.");
-            }
-        });
+        values(owner, field -> field.getAnnotations().length > 0)
+                .forEach((field, value) -> checkCluster(name(field), value, servers));
+    }
+
+    void checkCluster(String name, Object client, List<String> servers) {
+        if (ClientServers.of(client)
+                .filter(server -> run.wasDefaultServer(server) && !servers.contains(server))
+                .isPresent()) {
+            throw new ExtensionConfigurationException(
+                    name
+                            + " has a client that was created for another test cluster, or before this one started. Classes that share an application or run in parallel need the same @KvorumTest with cluster = SHARED. With PER_TEST, create the client or extension for each test, in an instance field; an application needs SHARED or PER_CLASS.");
+        }
     }
 
     private static String name(Field field) {

@@ -23,6 +23,10 @@ final class DefaultKubeconfig {
             var file = new KubeconfigFile(session);
             return new Setting(session.url(), file.path(), file.yaml());
         }
+
+        String value(String key) {
+            return yaml.replaceFirst("(?s).*\\s" + key + ": \"?([^\"\\n]*).*", "$1");
+        }
     }
 
     private final ClusterRuntime runtime;
@@ -76,6 +80,8 @@ final class DefaultKubeconfig {
         }
         Setting file = current();
         set("kubeconfig", file.path().toString());
+        overrideVariable("KUBERNETES_NAMESPACE", "kubernetes.namespace", file.value("namespace"));
+        overrideVariable("KUBERNETES_AUTH_TOKEN", "kubernetes.auth.token", file.value("token"));
         servers.add(file.server());
         Environment.publishKubeconfig(file.yaml());
     }
@@ -93,6 +99,12 @@ final class DefaultKubeconfig {
             set(
                     "no.proxy",
                     Environment.setting("no.proxy").map(hosts -> hosts + ",").orElse("") + "127.0.0.1");
+        }
+    }
+
+    private void overrideVariable(String variable, String property, String value) {
+        if (Environment.variable(variable).isPresent()) {
+            set(property, value);
         }
     }
 

@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Properties;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The variables and files from which clients take their default cluster. A JVM cannot change its own variables. Stateless. */
 final class Environment {
     private static final String HEADER = "# Written by kvorum-testkit for each test run.\n";
+
+    private static final Pattern SERVER = Pattern.compile("server\\W+(https?://[\\w.:\\[\\]-]+)");
 
     private Environment() {}
 
@@ -32,7 +34,7 @@ final class Environment {
 
     /** Writes the file that the build has named in {@code KUBECONFIG} for this purpose. It never replaces a kubeconfig of the user. */
     static void publishKubeconfig(String yaml) {
-        Path file = kubeconfigVariable().filter(Environment::isReserved).orElse(null);
+        Path file = reservedKubeconfig().orElse(null);
         if (file == null) {
             return;
         }
@@ -59,46 +61,38 @@ final class Environment {
         }
     }
 
-    private static Optional<Path> kubeconfigVariable() {
-        return variable("KUBECONFIG")
-                .map(list -> Path.of(list.split(File.pathSeparator, 2)[0]).toAbsolutePath());
+    static Optional<Path> reservedKubeconfig() {
+        return kubeconfigVariable().findFirst().filter(Environment::isReserved);
     }
 
-    /** Returns the source from which the official client would configure itself for a cluster of the user. */
-    static Optional<String> officialClientSource() {
-        if (kubeconfigVariable().filter(Environment::isReserved).isPresent()) {
-            return Optional.empty();
-        }
+    private static Stream<Path> kubeconfigVariable() {
+        return variable("KUBECONFIG").stream()
+                .flatMap(list -> Stream.of(list.split(File.pathSeparator)))
+                .map(file -> Path.of(file).toAbsolutePath());
+    }
+
+    /** Returns the URLs of the clusters that clients find without this library. */
+    static Stream<String> usersServers() {
         Stream<Path> inHome = Stream.of("HOME", "USERPROFILE")
                 .flatMap(name -> variable(name).stream())
                 .map(home -> Path.of(home, ".kube", "config"));
-        return Stream.concat(kubeconfigVariable().stream(), inHome)
-                .filter(Files::isRegularFile)
-                .map(Path::toString)
-                .findFirst()
-                .or(Environment::inClusterSource);
+        Stream<String> inCluster = variable("KUBERNETES_SERVICE_HOST").stream()
+                .map(host -> "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
+                        + variable("KUBERNETES_SERVICE_PORT").orElse("443"));
+        return Stream.concat(
+                inCluster,
+                Stream.concat(kubeconfigVariable(), inHome)
+                        .filter(file -> Files.isRegularFile(file) && !isReserved(file))
+                        .flatMap(Environment::serversIn));
     }
 
-    static Optional<String> inClusterSource() {
-        return variable("KUBERNETES_SERVICE_HOST").map(host -> "KUBERNETES_SERVICE_HOST");
-    }
-
-    /** Returns the setting that gives the client of a Quarkus application a server in tests. It does not read YAML files. */
-    static Optional<String> quarkusServerSetting(ClassLoader loader) {
-        var files = new Properties();
-        loader.resources("application.properties").forEach(file -> {
-            try (InputStream in = file.openStream()) {
-                var loaded = new Properties();
-                loaded.load(in);
-                loaded.forEach(files::putIfAbsent);
-            } catch (IOException e) {
-                throw new UncheckedIOException("failed to read " + file, e);
-            }
-        });
-        return Stream.of("quarkus.kubernetes-client.api-server-url", "quarkus.kubernetes-client.master-url")
-                .filter(name -> setting(name).isPresent()
-                        || !files.getProperty("%test." + name, files.getProperty(name, ""))
-                                .isBlank())
-                .findFirst();
+    private static Stream<String> serversIn(Path kubeconfig) {
+        try {
+            return SERVER.matcher(Files.readString(kubeconfig, StandardCharsets.ISO_8859_1))
+                    .results()
+                    .map(match -> match.group(1));
+        } catch (IOException e) { // No client can read it either.
+            return Stream.empty();
+        }
     }
 }

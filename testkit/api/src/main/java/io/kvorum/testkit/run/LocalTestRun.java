@@ -33,7 +33,8 @@ final class LocalTestRun implements TestRun {
     private final Map<String, EnteredClass> entered = new HashMap<>();
     private @Nullable ChildProcessRuntime process;
     private int users;
-    private volatile boolean checksBeans = true;
+    private volatile boolean isChecked = true;
+    private volatile boolean hasEnteredClass;
 
     private LocalTestRun() {}
 
@@ -45,12 +46,17 @@ final class LocalTestRun implements TestRun {
         return clusters;
     }
 
-    boolean checksBeans() {
-        return checksBeans;
+    boolean isChecked() {
+        return isChecked;
     }
 
-    void checkBeans(boolean isEnabled) {
-        checksBeans = isEnabled;
+    void setChecked(boolean isEnabled) {
+        isChecked = isEnabled;
+    }
+
+    @Override
+    public boolean guardsConnections() {
+        return isChecked && hasEnteredClass;
     }
 
     @Override
@@ -91,6 +97,8 @@ final class LocalTestRun implements TestRun {
     @Override
     public synchronized Runnable enter(String id) {
         Runnable rejection = defaults.reject();
+        ConnectionGuard.install(this);
+        hasEnteredClass = true;
         EnteredClass state = entered.computeIfAbsent(id, unused -> new EnteredClass());
         state.users++;
         state.releases.push(rejection);
@@ -100,6 +108,7 @@ final class LocalTestRun implements TestRun {
     private synchronized void leave(String id, EnteredClass state) {
         if (--state.users == 0) {
             entered.remove(id);
+            hasEnteredClass = !entered.isEmpty();
             state.releases.forEach(Runnable::run);
         }
     }

@@ -58,14 +58,25 @@ final class PlanListener implements LauncherDiscoveryListener, TestExecutionList
     /** An invalid value has the strictest effect, and the extension reports it. */
     private void configure(ConfigurationParameters parameters) {
         isolation = Isolation.parse(parameters.get(Isolation.PARAMETER)).orElse(Isolation.RUN);
+        if (isProtectionRequested()) {
+            protect();
+        }
+    }
+
+    /** The reserved name in {@code KUBECONFIG} also protects a fork without Kvorum tests, whose clients would skip a missing file. */
+    private static boolean isProtectionRequested() {
+        return !isInMaven() && Environment.reservedKubeconfig().isPresent();
+    }
+
+    /** With several forks, Surefire also discovers the tests in Maven's own JVM, and runs none there. */
+    private static boolean isInMaven() {
+        return System.getProperty("classworlds.conf") != null;
     }
 
     @Override
     public synchronized void selectorProcessed(
             UniqueId engine, DiscoverySelector selector, SelectorResolutionResult result) {
-        // With several forks, Surefire also discovers the tests in Maven's own JVM, and runs none there.
-        boolean isInMaven = System.getProperty("classworlds.conf") != null;
-        if (!isInMaven
+        if (!isInMaven()
                 && selector instanceof ClassSelector type
                 && result.getStatus() == SelectorResolutionResult.Status.RESOLVED) {
             ClusterSettings.of(type.getJavaClass()).ifPresent(settings -> {
@@ -87,13 +98,15 @@ final class PlanListener implements LauncherDiscoveryListener, TestExecutionList
         }
         if (model == null) {
             pending.clear();
-            endProtection(); // a filter has removed the discovered Kvorum tests
+            if (!isProtectionRequested()) {
+                endProtection(); // a filter has removed the discovered Kvorum tests
+            }
         } else {
             protect();
         }
         PREVIOUS_SESSION.getAndSet(() -> {}).run();
         hasApplication |= pending.values().stream().anyMatch(each -> Applications.isApplicationTest(each.type()));
-        run.checkBeans(isolation != Isolation.UNCHECKED);
+        run.setChecked(isolation != Isolation.UNCHECKED);
         prepareNext();
     }
 

@@ -13,6 +13,9 @@ import java.util.Locale;
 /** The server of default clients while there is no test cluster. It rejects each request with an explanation, until the JVM exits. */
 final class RejectingServer {
 
+    private static final String NO_DEFINITIONS = """
+            {"kind": "CustomResourceDefinitionList", "apiVersion": "apiextensions.k8s.io/v1", "metadata": {"resourceVersion": "1"}, "items": []}""";
+
     private RejectingServer() {}
 
     /** Returns the URL. */
@@ -30,11 +33,15 @@ final class RejectingServer {
         }
     }
 
-    /** A deletion gets status 404, so that an extension that cleans up after the last cluster has ended finds nothing to do. */
+    /** A deletion gets status 404 and a list of CRDs is empty, so that an extension that cleans up after the last cluster has ended finds nothing to do. */
     private static void reject(HttpExchange exchange) throws IOException {
         try (exchange) {
-            int code = exchange.getRequestMethod().equals("DELETE") ? 404 : 403;
-            byte[] body = String.format(Locale.ROOT, """
+            boolean listsDefinitions = exchange.getRequestMethod().equals("GET")
+                    && exchange.getRequestURI().getPath().endsWith("/customresourcedefinitions");
+            int code = listsDefinitions ? 200 : exchange.getRequestMethod().equals("DELETE") ? 404 : 403;
+            byte[] body = listsDefinitions
+                    ? NO_DEFINITIONS.getBytes(StandardCharsets.UTF_8)
+                    : String.format(Locale.ROOT, """
             {"kind": "Status", "apiVersion": "v1", "status": "Failure", "code": %d, "message": "kvorum-testkit rejected this request \
             to protect your own cluster. The client was created while there was no test cluster (with PER_TEST: outside a test method), \
             or KUBERNETES_MASTER is set. To use a real cluster in classes without @KvorumTest, set -Dkvorum.isolation=class"}""", code).getBytes(StandardCharsets.UTF_8);

@@ -65,6 +65,9 @@ public interface TestRun extends ClusterRuntime {
     /** Returns the URL that a new default client would use; empty if that is the user's own. */
     Optional<String> defaultServer();
 
+    /** Returns true while a class with {@code KvorumTest} runs, unless the checks are off. */
+    boolean guardsConnections();
+
     /** Returns true if this library has started the server. */
     boolean isTestServer(String url);
 

@@ -76,6 +76,10 @@ public final class OpenScopes {
                 .toList();
     }
 
+    public synchronized List<String> namespacesOfDefaultClients(Scope scope) {
+        return List.copyOf(alone.getOrDefault(scope, Set.of()));
+    }
+
     public synchronized boolean hasUsedDefaultNamespace(Scope scope) {
         return alone.getOrDefault(scope, Set.of()).contains("default");
     }
