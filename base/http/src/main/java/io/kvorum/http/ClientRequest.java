@@ -8,9 +8,11 @@ import org.eclipse.jetty.http2.ErrorCode;
 import org.eclipse.jetty.http2.HTTP2Connection;
 import org.eclipse.jetty.http2.api.Stream;
 import org.eclipse.jetty.http2.frames.ResetFrame;
+import org.eclipse.jetty.io.AbstractEndPoint;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An open network request, whose estimated memory counts towards its client's share. Used by the request's thread; any thread may check
@@ -37,6 +39,9 @@ public final class ClientRequest {
     private final FairShares.Claim memory;
     private ClientKey client;
     private long bytes = BASE_BYTES;
+    private boolean isLongRunning;
+    private @Nullable DisconnectWatcher watcher;
+
     private volatile boolean mayPause;
     private volatile boolean isWaiting;
     private volatile long waitStartNanos;
@@ -80,6 +85,27 @@ public final class ClientRequest {
     /** Lets the client stop reading without a deadline, as a pager does with a log. */
     public void allowPauses() {
         mayPause = true;
+    }
+
+    /** Declares that the response may be silent for long, so that it must end when an HTTP/1.1 client disconnects. */
+    public void markLongRunning() {
+        isLongRunning = true;
+    }
+
+    /** Called when a response of unknown length to a request without a body begins. */
+    void beginStream() {
+        if (isLongRunning
+                && !(protocol instanceof HTTP2Connection)
+                && protocol.getEndPoint() instanceof AbstractEndPoint endPoint) {
+            watcher = new DisconnectWatcher(endPoint, this::abort);
+            watcher.start();
+        }
+    }
+
+    void endStream() {
+        if (watcher != null) {
+            watcher.stop();
+        }
     }
 
     /** Returns true while the request waits for the client to send or receive. */

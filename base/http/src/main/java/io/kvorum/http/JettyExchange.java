@@ -142,6 +142,9 @@ final class JettyExchange implements Exchange {
         }
         sendHeaders(status);
         plain = new ResponseBody(response, completion(), largeBuffers, client);
+        if (status == HttpStatus.OK_200 && !compresses && isStreamedGet()) {
+            client.beginStream();
+        }
         output = compresses ? new GZIPOutputStream(plain, GZIP_BUFFER_BYTES, true) : plain;
         return output;
     }
@@ -208,6 +211,13 @@ final class JettyExchange implements Exchange {
         } else {
             plain.abort(cause);
         }
+    }
+
+    private boolean isStreamedGet() {
+        return method().equals("GET")
+                && request.getLength() <= 0
+                && !request.getHeaders().contains("Transfer-Encoding")
+                && responseHeaders.first("Content-Length").isEmpty();
     }
 
     private Callback completion() {

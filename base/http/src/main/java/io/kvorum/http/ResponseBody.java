@@ -132,6 +132,7 @@ final class ResponseBody extends OutputStream {
             isClosed = true;
         }
         awaitSent();
+        client.endStream();
         isLastSent = true;
         response.write(true, ByteBuffer.wrap(buffer, 0, filled), callback);
     }
@@ -146,6 +147,7 @@ final class ResponseBody extends OutputStream {
         } catch (IOException e) {
             cause.addSuppressed(e);
         }
+        client.endStream();
         callback.failed(cause);
     }
 

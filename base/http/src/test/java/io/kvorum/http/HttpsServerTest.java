@@ -235,6 +235,35 @@ class HttpsServerTest {
     }
 
     @Test
+    void http1DisconnectInterruptsASilentLongRunningResponse() throws Exception {
+        CountDownLatch interrupted = new CountDownLatch(1);
+        start(exchange -> {
+            exchange.clientRequest().orElseThrow().markLongRunning();
+            OutputStream out = exchange.respond(200);
+            out.flush();
+            try {
+                if (exchange.path().equals("/silent")) {
+                    new CountDownLatch(1).await();
+                }
+            } catch (InterruptedException _) {
+                interrupted.countDown();
+            }
+        });
+        try (SSLSocket socket = connect()) {
+            // A response that ends by itself leaves the connection usable.
+            for (int i = 0; i < 200; i++) {
+                socket.getOutputStream().write(ascii("GET /short HTTP/1.1\r\nHost: a\r\n\r\n"));
+                assertThat(head(socket.getInputStream())).startsWith("HTTP/1.1 200 ");
+                assertThat(head(socket.getInputStream())).startsWith("0");
+            }
+            socket.getOutputStream().write(ascii("GET /silent HTTP/1.1\r\nHost: a\r\n\r\n"));
+            head(socket.getInputStream());
+            assertThat(interrupted.getCount()).isOne();
+        }
+        assertThat(interrupted.await(10, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
     void clientDisconnectIsNotAnEndpointFailure() throws Exception {
         CompletableFuture<Throwable> seen = new CompletableFuture<>();
         start(exchange -> {

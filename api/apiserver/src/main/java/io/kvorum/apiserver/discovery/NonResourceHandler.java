@@ -6,6 +6,7 @@ import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apimachinery.type.Catalogue;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apiserver.aggregation.AggregatedApis;
+import io.kvorum.apiserver.http.JsonResponse;
 import io.kvorum.apiserver.metrics.MetricsResponse;
 import io.kvorum.http.Exchange;
 import io.kvorum.pki.token.ServiceAccountTokens;
@@ -162,7 +163,8 @@ public final class NonResourceHandler {
             return;
         }
         ObjectNode document = isCore ? documents.aggregatedCore() : documents.aggregatedGroups();
-        exchange.respond(200, AggregatedRequest.contentType(aggregated.get()), JSON.writeValueAsBytes(document));
+        JsonResponse.send(
+                exchange, 200, AggregatedRequest.contentType(aggregated.get()), JSON.writeValueAsBytes(document));
     }
 
     private String tag(boolean isCore) {
@@ -230,7 +232,7 @@ public final class NonResourceHandler {
     }
 
     private static void json(Exchange exchange, ObjectNode document) throws IOException {
-        exchange.respond(200, JSON_TYPE, JSON.writeValueAsBytes(document));
+        JsonResponse.send(exchange, 200, JSON_TYPE, JSON.writeValueAsBytes(document));
     }
 
     /** Upstream's response to an unknown URL, from which clients conclude that a kind is not served. */

@@ -78,6 +78,9 @@ public final class PriorityAndFairness implements AutoCloseable {
         RequestInfo request = authenticated.request();
         boolean isWatch = request.verb().equals("watch");
         boolean isProxied = LongRunning.is(request) && !isWatch;
+        if (LongRunning.is(request)) {
+            exchange.clientRequest().ifPresent(ClientRequest::markLongRunning);
+        }
         ClientKey client = exchange.clientKey(authenticated.caller().user());
         if (!authenticated.caller().equals(Caller.ANONYMOUS)) {
             exchange.clientRequest().ifPresent(open -> assign(open, client, isProxied));

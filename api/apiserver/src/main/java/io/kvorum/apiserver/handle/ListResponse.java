@@ -76,6 +76,9 @@ final class ListResponse {
             writer.write(items.get(i), out);
         }
         out.write(empty.substring(itemsAt).getBytes(StandardCharsets.UTF_8));
+        if (!isPretty) {
+            out.write('\n');
+        }
         out.close();
     }
 

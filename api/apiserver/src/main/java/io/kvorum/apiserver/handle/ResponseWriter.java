@@ -12,6 +12,7 @@ import io.kvorum.apimachinery.table.IncludeObject;
 import io.kvorum.apimachinery.table.TableLayout;
 import io.kvorum.apimachinery.table.Tables;
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.apiserver.http.JsonResponse;
 import io.kvorum.http.StaleReadWarning;
 import io.kvorum.model.MappedList;
 import io.kvorum.model.Revision;
@@ -111,7 +112,7 @@ final class ResponseWriter {
             byte[] bytes = ProtobufCodec.builtIn().encode(status.toJson());
             call.exchange().respond(status.code(), encoding.mediaType(), bytes);
         } else {
-            call.exchange().respond(status.code(), "application/json", JsonText.bytes(status.toJson()));
+            JsonResponse.send(call.exchange(), status.code(), "application/json", JsonText.bytes(status.toJson()));
         }
     }
 
@@ -128,7 +129,11 @@ final class ResponseWriter {
     private static void send(ResourceRequest call, int code, NegotiatedFormat accepted, byte[] bytes)
             throws IOException {
         call.exchange().responseHeaders().set("Cache-Control", "no-cache, private");
-        call.exchange().respond(code, contentType(accepted), bytes);
+        if (accepted.encoding() == Encoding.PROTOBUF || isPretty(call, accepted)) {
+            call.exchange().respond(code, contentType(accepted), bytes);
+        } else {
+            JsonResponse.send(call.exchange(), code, contentType(accepted), bytes);
+        }
     }
 
     /** Returns the Content-Type of the response. A request for YAML gets JSON, which is valid YAML. */

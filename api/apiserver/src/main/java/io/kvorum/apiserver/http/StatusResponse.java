@@ -25,7 +25,7 @@ public final class StatusResponse {
             byte[] bytes = ProtobufCodec.builtIn().encode(status.toJson());
             exchange.respond(status.code(), Encoding.PROTOBUF.mediaType(), bytes);
         } else {
-            exchange.respond(status.code(), "application/json", JsonText.bytes(status.toJson()));
+            JsonResponse.send(exchange, status.code(), "application/json", JsonText.bytes(status.toJson()));
         }
     }
 

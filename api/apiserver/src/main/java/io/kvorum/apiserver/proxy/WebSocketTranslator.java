@@ -36,11 +36,16 @@ final class WebSocketTranslator {
     /** The control channel whose messages name a channel to close. */
     private static final int END = 255;
 
+    private static final int NONE = -1;
+
     private static final Duration LAST_WORDS = Duration.ofSeconds(5);
 
     private final WebSocket caller;
     private final SpdyConnection kubelet;
     private final Map<Integer, SpdyStream> towardsKubelet = new ConcurrentHashMap<>();
+
+    /** The channel of the message that is being received; only the listening thread uses it. */
+    private int channel = NONE;
 
     WebSocketTranslator(WebSocket caller, SpdyConnection kubelet) {
         this.caller = caller;
@@ -96,8 +101,8 @@ final class WebSocketTranslator {
 
     private void listen() {
         try {
-            for (Frame message = caller.receive(); message != null; message = caller.receive()) {
-                pass(message.payload());
+            for (Frame fragment = caller.receive(); fragment != null; fragment = caller.receive()) {
+                pass(fragment);
             }
         } catch (IOException _) {
             // One side has disconnected.
@@ -106,21 +111,23 @@ final class WebSocketTranslator {
         }
     }
 
-    private void pass(byte[] message) throws IOException {
-        if (message.length == 0) {
+    private void pass(Frame fragment) throws IOException {
+        byte[] data = fragment.payload();
+        if (fragment.kind() != Frame.CONTINUATION) {
+            channel = NONE;
+        }
+        if (channel == NONE && data.length > 0) {
+            channel = data[0] & 0xff;
+            data = Arrays.copyOfRange(data, 1, data.length);
+        }
+        if (data.length == 0) {
             return;
         }
-        int channel = message[0] & 0xff;
-        if (channel == END) {
-            SpdyStream over = message.length < 2 ? null : towardsKubelet.remove(message[1] & 0xff);
-            if (over != null) {
-                over.finish();
-            }
-            return;
-        }
-        SpdyStream stream = towardsKubelet.get(channel);
-        if (stream != null && message.length > 1) {
-            stream.send(Arrays.copyOfRange(message, 1, message.length), message.length - 1);
+        SpdyStream stream = channel == END ? towardsKubelet.remove(data[0] & 0xff) : towardsKubelet.get(channel);
+        if (stream != null && channel == END) {
+            stream.finish();
+        } else if (stream != null) {
+            stream.send(data, data.length);
         }
     }
 

@@ -14,7 +14,7 @@ public final class Frame {
     public static final int CLOSE = 8;
     public static final int PING = 9;
     public static final int PONG = 10;
-    /** The maximum frame size, far above what either side sends at once. */
+    /** The largest frame that {@link #read} accepts. */
     public static final int MAX_BYTES = 1 << 20;
 
     private static final int FINAL = 0x80;
@@ -50,26 +50,57 @@ public final class Frame {
 
     /** @throws IOException also for an invalid frame */
     public static Frame read(DataInputStream in) throws IOException {
-        int first = in.readUnsignedByte();
-        int second = in.readUnsignedByte();
-        if ((first & RESERVED) != 0) {
-            throw new IOException("received a frame of an extension that was not negotiated");
+        Incoming incoming = new Incoming(in);
+        if (incoming.remaining > MAX_BYTES) {
+            throw new IOException(
+                    "received a frame of %d bytes; the limit is %d".formatted(incoming.remaining, MAX_BYTES));
         }
-        long length = second & ~MASKED;
-        if (length == TWO_BYTES) {
-            length = in.readUnsignedShort();
-        } else if (length == EIGHT_BYTES) {
-            length = in.readLong();
+        return incoming.next(MAX_BYTES);
+    }
+
+    /** A frame whose header has been read, and whose payload is read in fragments. */
+    static final class Incoming {
+        private final DataInputStream in;
+        private final boolean isLast;
+        private final byte @Nullable [] mask;
+        private int kind;
+        private long remaining;
+
+        Incoming(DataInputStream in) throws IOException {
+            this.in = in;
+            int first = in.readUnsignedByte();
+            int second = in.readUnsignedByte();
+            if ((first & RESERVED) != 0) {
+                throw new IOException("received a frame of an extension that was not negotiated");
+            }
+            kind = first & 0x0f;
+            isLast = (first & FINAL) != 0;
+            remaining = switch (second & ~MASKED) {
+                case TWO_BYTES -> in.readUnsignedShort();
+                case EIGHT_BYTES -> in.readLong();
+                default -> second & ~MASKED;
+            };
+            if (remaining < 0 || (kind >= CLOSE && remaining >= TWO_BYTES)) {
+                throw new IOException("received a frame with the invalid length " + remaining);
+            }
+            mask = (second & MASKED) == 0 ? null : exactly(in, MASK_BYTES);
         }
-        if (length < 0 || length > MAX_BYTES) {
-            throw new IOException("received a frame of %d bytes; the limit is %d".formatted(length, MAX_BYTES));
+
+        boolean hasMore() {
+            return remaining > 0;
         }
-        byte @Nullable [] mask = (second & MASKED) == 0 ? null : exactly(in, MASK_BYTES);
-        byte[] payload = exactly(in, (int) length);
-        if (mask != null) {
-            apply(mask, payload);
+
+        /** @param maxBytes a multiple of the mask's length */
+        Frame next(int maxBytes) throws IOException {
+            byte[] payload = exactly(in, (int) Math.min(remaining, maxBytes));
+            remaining -= payload.length;
+            if (mask != null) {
+                apply(mask, payload);
+            }
+            Frame fragment = new Frame(kind, isLast && remaining == 0, payload);
+            kind = CONTINUATION;
+            return fragment;
         }
-        return new Frame(first & 0x0f, (first & FINAL) != 0, payload);
     }
 
     private static byte[] exactly(DataInputStream in, int count) throws IOException {

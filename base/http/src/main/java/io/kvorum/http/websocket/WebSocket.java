@@ -4,7 +4,6 @@ import io.kvorum.http.Exchange;
 import io.kvorum.http.Headers;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -21,6 +20,7 @@ public final class WebSocket implements AutoCloseable {
     public static final int NORMAL = 1000;
 
     private static final int BUFFER_BYTES = 16 << 10;
+    private static final int FRAGMENT_BYTES = 32 << 10;
 
     private final Exchange.Duplex wire;
     private final DataInputStream in;
@@ -28,6 +28,7 @@ public final class WebSocket implements AutoCloseable {
     private final BufferedOutputStream out;
 
     private final AtomicBoolean saidGoodbye = new AtomicBoolean();
+    private Frame.@Nullable Incoming incoming;
 
     private WebSocket(Exchange.Duplex wire) {
         this.wire = wire;
@@ -88,17 +89,19 @@ public final class WebSocket implements AutoCloseable {
     }
 
     /**
-     * Returns the next reassembled message, responding to pings meanwhile.
+     * Returns the next fragment of a message, responding to pings meanwhile. A message may have any size; all its fragments but the first are continuations.
      *
      * @return null once the client has sent a close frame or disconnected
      */
     public @Nullable Frame receive() throws IOException {
-        var message = new ByteArrayOutputStream();
-        int kind = Frame.CONTINUATION;
+
         while (true) {
             Frame frame;
             try {
-                frame = Frame.read(in);
+                if (incoming == null || !incoming.hasMore()) {
+                    incoming = new Frame.Incoming(in);
+                }
+                frame = incoming.next(FRAGMENT_BYTES);
             } catch (EOFException _) {
                 return null;
             }
@@ -111,14 +114,7 @@ public final class WebSocket implements AutoCloseable {
                     flush();
                 }
                 case Frame.TEXT, Frame.BINARY, Frame.CONTINUATION -> {
-                    kind = frame.kind() == Frame.CONTINUATION ? kind : frame.kind();
-                    message.write(frame.payload());
-                    if (message.size() > Frame.MAX_BYTES) {
-                        throw new IOException("received a message of more than %d bytes".formatted(Frame.MAX_BYTES));
-                    }
-                    if (frame.isLast()) {
-                        return new Frame(kind, true, message.toByteArray());
-                    }
+                    return frame;
                 }
                 default -> {
                     // Ignore pongs and reserved opcodes.

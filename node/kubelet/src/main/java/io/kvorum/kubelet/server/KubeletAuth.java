@@ -64,6 +64,7 @@ final class KubeletAuth {
         Verdict verdict = judge(subject, token, RequiredPermission.of(exchange.method(), exchange.path()), source);
         if (verdict == Verdict.WELCOME && request.isPresent()) {
             request.get().allowPauses();
+            request.get().markLongRunning();
             if (subject.isEmpty()) {
                 // If the user's share is used up, the request stays in that of its address.
                 token.flatMap(text -> holder(text, source))
