@@ -39,10 +39,7 @@ public final class HttpEndpoints {
     /** @param rawQuery the undecoded query string, without the question mark */
     public Page page(String method, String path, String rawQuery) {
         if (path.startsWith("/v3/")) {
-            return new Page(
-                    404,
-                    TEXT,
-                    "the etcd API is served over gRPC only, without the JSON gateway: use etcdctl or a client library\n");
+            return new Page(404, TEXT, "the JSON gateway has no such method, or needs POST\n");
         }
         if (!method.equals("GET")) {
             return new Page(405, TEXT, "Method Not Allowed\n");

@@ -2,6 +2,7 @@ package io.kvorum.etcdserver.transport;
 
 import io.grpc.HandlerRegistry;
 import io.grpc.Server;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
@@ -82,7 +83,7 @@ public final class ClientListener implements AutoCloseable {
      */
     public synchronized void start(List<ServerServiceDefinition> services, @Nullable HandlerRegistry others) {
         services.forEach(callMetrics::declare);
-        NettyServerBuilder builder = builder().addServices(services);
+        NettyServerBuilder builder = builder(services);
         if (others != null) {
             builder.fallbackHandlerRegistry(others);
         }
@@ -100,7 +101,10 @@ public final class ClientListener implements AutoCloseable {
         leader.start();
     }
 
-    private NettyServerBuilder builder() {
+    private NettyServerBuilder builder(List<ServerServiceDefinition> services) {
+        List<ServerInterceptor> interceptors =
+                List.of(new ResponseBudget(ResponseBudget.MAX_BYTES), new Caller.Desk(leader, needsCertificate()));
+        var routes = new GatewayRoutes(services, interceptors);
         HealthStatusManager health = new HealthStatusManager();
         health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.SERVING);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
@@ -116,12 +120,12 @@ public final class ClientListener implements AutoCloseable {
                 .maxConcurrentCallsPerConnection(MAX_CALLS_A_CONNECTION)
                 .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS)
                 .addStreamTracerFactory(callMetrics)
-                .intercept(new ResponseBudget(ResponseBudget.MAX_BYTES))
-                .intercept(new Caller.Desk(leader, needsCertificate()))
-                .protocolNegotiator(
-                        new ProtocolMultiplexer(config.tls().map(ServerTls::context), pages, needsCertificate()))
+                .addServices(services)
+                .protocolNegotiator(new ProtocolMultiplexer(
+                        config.tls().map(ServerTls::context), pages, routes, needsCertificate()))
                 .addService(health.getHealthService())
                 .addService(ProtoReflectionServiceV1.newInstance());
+        interceptors.forEach(builder::intercept);
         config.listen().stream().skip(1).forEach(builder::addListenAddress);
         return builder;
     }

@@ -1,5 +1,7 @@
 package io.kvorum.etcdserver.transport;
 
+import io.grpc.Attributes;
+import io.grpc.ServerMethodDefinition;
 import io.kvorum.etcdserver.monitoring.HttpEndpoints;
 import io.kvorum.model.task.Threads;
 import io.netty.buffer.Unpooled;
@@ -16,6 +18,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /** Handles the requests of one HTTP/1.1 connection, each on a virtual thread because it may block. */
 final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
@@ -23,16 +27,23 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
     private static final int MAX_PIPELINED = 4;
 
     private final HttpEndpoints pages;
+    private final Gateway gateway;
     /** Used only on the connection's event loop. */
     private int pending;
 
-    HttpEndpointHandler(HttpEndpoints pages) {
+    private boolean isInGateway;
+
+    /** @param onUse lifts the limits of an unauthenticated connection, if this one may use the API */
+    record Gateway(GatewayRoutes routes, Attributes attributes, Runnable onUse) {}
+
+    HttpEndpointHandler(HttpEndpoints pages, Gateway gateway) {
         this.pages = pages;
+        this.gateway = gateway;
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-        if (++pending > MAX_PIPELINED) {
+        if (isInGateway || ++pending > MAX_PIPELINED) {
             var _ = context.close();
             return;
         }
@@ -41,6 +52,12 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
         String query = uri.rawQuery();
         String method = request.method().name();
         boolean staysOpen = HttpUtil.isKeepAlive(request);
+        Optional<ServerMethodDefinition<?, ?>> call =
+                method.equals("POST") ? gateway.routes().find(path) : Optional.empty();
+        if (call.isPresent()) {
+            startCall(context, request, call.get());
+            return;
+        }
         Threads.start("etcd-page", () -> {
             HttpEndpoints.Page page = made(method, path, query);
             FullHttpResponse response = new DefaultFullHttpResponse(
@@ -61,6 +78,21 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
                 sent.addListener(ChannelFutureListener.CLOSE);
             }
         });
+    }
+
+    /** A call cannot be pipelined, because its response is written in parts. */
+    private void startCall(
+            ChannelHandlerContext context, FullHttpRequest request, ServerMethodDefinition<?, ?> method) {
+        if (--pending > 0) {
+            var _ = context.close();
+            return;
+        }
+        isInGateway = true;
+        gateway.onUse().run();
+        var client = new GatewayCall.Client(
+                context, gateway.attributes(), HttpUtil.isKeepAlive(request), () -> isInGateway = false);
+        new GatewayCall<>(method, client)
+                .start(request.headers(), request.content().toString(StandardCharsets.UTF_8));
     }
 
     private HttpEndpoints.Page made(String method, String path, String query) {

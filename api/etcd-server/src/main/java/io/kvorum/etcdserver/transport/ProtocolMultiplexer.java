@@ -33,17 +33,23 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
     private static final byte[] PREFACE = {'P', 'R', 'I', ' '};
 
     private static final int MAX_BODY_BYTES = 64 * 1024;
+
+    /** The largest default request in Base64. */
+    private static final int MAX_GATEWAY_BODY_BYTES = 3 << 20;
+
     private static final int MAX_UNAUTHENTICATED = 1000;
     /** The lifetime of an unauthenticated connection. Netty limits its TLS handshake to 10 s. */
     private static final int UNAUTHENTICATED_SECONDS = 120;
 
     private final Optional<SslContext> tls;
     private final HttpEndpoints pages;
+    private final GatewayRoutes routes;
     private final boolean needsCertificate;
     private final FairShares unauthenticated =
             new FairShares("unauthenticated connections to the etcd API", 0, MAX_UNAUTHENTICATED);
 
-    ProtocolMultiplexer(Optional<SslContext> tls, HttpEndpoints pages, boolean needsCertificate) {
+    ProtocolMultiplexer(Optional<SslContext> tls, HttpEndpoints pages, GatewayRoutes routes, boolean needsCertificate) {
+        this.routes = routes;
         this.needsCertificate = needsCertificate;
         this.tls = tls;
         this.pages = pages;
@@ -94,9 +100,10 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
             if (in.readableBytes() < PREFACE.length) {
                 return;
             }
+            Attributes attributes = attributes(context);
+            boolean mayUseApi = !needsCertificate || attributes.get(Caller.COMMON_NAME) != null;
             if (isPreface(in)) {
-                Attributes attributes = attributes(context);
-                if (!needsCertificate || attributes.get(Caller.COMMON_NAME) != null) {
+                if (mayUseApi) {
                     liftLimits.run();
                 }
                 context.pipeline()
@@ -104,8 +111,13 @@ final class ProtocolMultiplexer implements InternalProtocolNegotiator.ProtocolNe
                 context.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(
                         InternalProtocolNegotiationEvent.getDefault(), attributes));
             } else {
-                context.pipeline().addAfter(context.name(), null, new HttpEndpointHandler(pages));
-                context.pipeline().addAfter(context.name(), null, new HttpObjectAggregator(MAX_BODY_BYTES));
+                var gateway = new HttpEndpointHandler.Gateway(routes, attributes, mayUseApi ? liftLimits : () -> {});
+                context.pipeline().addAfter(context.name(), null, new HttpEndpointHandler(pages, gateway));
+                context.pipeline()
+                        .addAfter(
+                                context.name(),
+                                null,
+                                new HttpObjectAggregator(mayUseApi ? MAX_GATEWAY_BODY_BYTES : MAX_BODY_BYTES));
                 context.pipeline().addAfter(context.name(), null, new HttpServerCodec());
             }
             // The bytes read so far pass to the handler that was just added.

@@ -124,12 +124,49 @@ class HttpEndpointsTest {
     }
 
     @Test
-    void jsonGatewayRequestGetsAHint() {
-        HttpRequest range = HttpRequest.newBuilder(URI.create(ours.endpoint() + "/v3/kv/range"))
-                .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"Zm9v\"}"))
+    void jsonGatewayNeedsACertificateAndServesCallsErrorsAndWatches() throws Exception {
+        assertThat(post("kv/range", "{}").statusCode()).isEqualTo(401);
+        anybody.close();
+        anybody = HttpClient.newBuilder()
+                .sslContext(Trust.clientContext(
+                        Pem.certificates(keys.ca()), keys.tls().keys()))
                 .build();
-        assertThat(send(range).statusCode()).isEqualTo(404);
-        assertThat(send(range).body()).contains("use etcdctl");
+
+        String lease = post("lease/grant", "{\"TTL\": 60, \"ID\": 7}").body();
+        assertThat(lease).contains("\"ID\":\"7\"", "\"TTL\":\"60\"", "\"raft_term\"");
+        assertThat(post("lease/keepalive", "{\"ID\": 7}").body())
+                .startsWith("{\"result\":{")
+                .endsWith("}\n");
+        assertThat(post("lease/revoke", "{\"ID\": 8}"))
+                .returns(404, HttpResponse::statusCode)
+                .extracting(HttpResponse::body)
+                .asString()
+                .contains("\"code\":5", "etcdserver: requested lease not found");
+        assertThat(post("kv/put", "{").statusCode()).isEqualTo(400);
+        assertThat(post("cluster/member/list", "").body()).contains("\"clientURLs\"");
+
+        try (var lines = anybody.send(
+                        gateway("watch", "{\"create_request\": {\"key\": \"Zm9v\"}}"),
+                        HttpResponse.BodyHandlers.ofLines())
+                .body()) {
+            var events = lines.iterator();
+            assertThat(events.next()).contains("\"created\":true");
+            assertThat(post("kv/txn", """
+                    {"compare": [{"target": "CREATE", "key": "Zm9v", "create_revision": 0}],
+                     "success": [{"request_put": {"key": "Zm9v", "value": "YmFy", "lease": "7"}}]}""").body()).contains("\"succeeded\":true");
+            assertThat(events.next()).contains("\"value\":\"YmFy\"");
+        }
+        assertThat(post("kv/range", "{\"key\": \"Zm9v\"}").body()).contains("\"value\":\"YmFy\"", "\"count\":\"1\"");
+    }
+
+    private HttpResponse<String> post(String path, String body) {
+        return send(gateway(path, body));
+    }
+
+    private HttpRequest gateway(String path, String body) {
+        return HttpRequest.newBuilder(URI.create(ours.endpoint() + "/v3/" + path))
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build();
     }
 
     /** Curl offers HTTP/2 first. */
