@@ -37,6 +37,7 @@ public final class ObjectApi {
 
     private static final int CONFLICT_TRIES = 5;
     private static final String JSON = "application/json";
+    private static final String MERGE = "application/merge-patch+json";
 
     private final KubernetesClient client;
     private final @Nullable LocalRequest local;
@@ -221,25 +222,30 @@ public final class ObjectApi {
 
     /** Applies a JSON merge patch; returns empty if the object does not exist. */
     public <T extends HasMetadata> Optional<T> mergePatch(Class<T> kind, ObjectKey key, String json) {
-        return patched(kind, ApiResource.of(kind).path(key), json);
+        return patched(kind, ApiResource.of(kind).path(key), MERGE, json);
     }
 
     /** Applies a JSON merge patch to the status; returns empty if the object does not exist. */
     public <T extends HasMetadata> Optional<T> mergePatchStatus(Class<T> kind, ObjectKey key, String json) {
-        return patched(kind, ApiResource.of(kind).path(key) + "/status", json);
+        return patched(kind, ApiResource.of(kind).path(key) + "/status", MERGE, json);
     }
 
-    private <T extends HasMetadata> Optional<T> patched(Class<T> kind, String path, String json) {
-        return mergePatched(path, json).map(patched -> Json.readWithoutManagedFields(patched, 0, kind));
+    /** Applies a strategic merge patch to the status, which keeps the conditions of other writers; empty if the object does not exist. */
+    public <T extends HasMetadata> Optional<T> strategicPatchStatus(Class<T> kind, ObjectKey key, String json) {
+        return patched(
+                kind, ApiResource.of(kind).path(key) + "/status", "application/strategic-merge-patch+json", json);
     }
 
-    private Optional<byte[]> mergePatched(String path, String json) {
+    private <T extends HasMetadata> Optional<T> patched(Class<T> kind, String path, String type, String json) {
+        return patched(path, type, json).map(patched -> Json.readWithoutManagedFields(patched, 0, kind));
+    }
+
+    private Optional<byte[]> patched(String path, String type, String json) {
         if (local == null) {
-            return RawRequest.mergePatch(client, path, json).map(text -> text.getBytes(StandardCharsets.UTF_8));
+            return RawRequest.patch(client, path, type, json).map(text -> text.getBytes(StandardCharsets.UTF_8));
         }
         try {
-            return Optional.of(
-                    local.send("PATCH", path, "application/merge-patch+json", json.getBytes(StandardCharsets.UTF_8)));
+            return Optional.of(local.send("PATCH", path, type, json.getBytes(StandardCharsets.UTF_8)));
         } catch (KubernetesClientException e) {
             return emptyIfMissing(e);
         }
@@ -296,7 +302,7 @@ public final class ObjectApi {
 
     /** Applies a JSON merge patch to the object at a path; false if it does not exist. */
     public boolean mergePatchAt(String path, String json) {
-        return mergePatched(path, json).isPresent();
+        return patched(path, MERGE, json).isPresent();
     }
 
     /** Reads the object or list at a path; empty if it or its resource does not exist. */

@@ -30,8 +30,8 @@ final class RawRequest {
 
     private RawRequest() {}
 
-    static Optional<String> mergePatch(KubernetesClient client, String path, String json) {
-        return send(client, "PATCH", path, request(client).method("PATCH", "application/merge-patch+json", json));
+    static Optional<String> patch(KubernetesClient client, String path, String type, String json) {
+        return send(client, "PATCH", path, request(client).method("PATCH", type, json));
     }
 
     static Optional<String> apply(KubernetesClient client, String pathAndQuery, String json) {

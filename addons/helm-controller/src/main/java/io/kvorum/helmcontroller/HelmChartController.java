@@ -287,8 +287,14 @@ public final class HelmChartController implements AutoCloseable {
                             "Helm failed; see kubectl logs -n %s job/%s"
                                     .formatted(chart.key().namespace(), ChartJob.name(chart)));
         }
+        chart.object()
+                .at("/status/conditions")
+                .valueStream()
+                .filter(condition -> !condition.path("type").asString("").matches("JobCreated|Failed"))
+                .forEach(status.withArray("conditions")::add);
         if (!status.equals(chart.object().path("status"))) {
             ObjectNode patch = Json.object();
+            patch.putObject("metadata").set("resourceVersion", chart.object().at("/metadata/resourceVersion"));
             patch.set("status", status);
             api.mergePatchStatus(HelmChart.class, chart.key(), patch.toString());
         }

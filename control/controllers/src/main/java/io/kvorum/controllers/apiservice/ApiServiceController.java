@@ -118,8 +118,9 @@ public final class ApiServiceController extends KeyedController {
         }
         context.api()
                 .updateStatus(new APIServiceBuilder(apiService)
-                        .withNewStatus()
-                        .withConditions(new APIServiceConditionBuilder()
+                        .editOrNewStatus()
+                        .removeMatchingFromConditions(condition -> AVAILABLE.equals(condition.getType()))
+                        .addToConditions(new APIServiceConditionBuilder()
                                 .withType(AVAILABLE)
                                 .withStatus(status)
                                 .withReason(now.reason())

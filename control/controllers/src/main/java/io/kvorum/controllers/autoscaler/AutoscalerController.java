@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.CrossVersionObjectReferenc
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscaler;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerBehavior;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerBuilder;
+import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerCondition;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerSpec;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.HorizontalPodAutoscalerStatus;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricSpec;
@@ -12,6 +13,7 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatus;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatusBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ApiErrors;
+import io.kvorum.client.ConditionLists;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.objects.PodState;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -280,10 +283,17 @@ public final class AutoscalerController extends KeyedController {
         if (!status.equals(autoscaler.getStatus())) {
             context.api()
                     .changeStatus(
-                            HorizontalPodAutoscaler.class,
-                            ObjectKey.of(autoscaler),
+                            autoscaler,
                             live -> new HorizontalPodAutoscalerBuilder(live)
-                                    .withStatus(status)
+                                    .withNewStatusLike(status)
+                                    .withConditions(ConditionLists.withOwned(
+                                            live.getStatus() == null
+                                                    ? List.of()
+                                                    : live.getStatus().getConditions(),
+                                            status.getConditions(),
+                                            Set.of("AbleToScale", "ScalingActive", "ScalingLimited", "ScaledToZero"),
+                                            HorizontalPodAutoscalerCondition::getType))
+                                    .endStatus()
                                     .build());
         }
     }

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ApiErrors;
+import io.kvorum.client.ConditionLists;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informer;
@@ -32,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -137,8 +139,7 @@ public final class DeploymentController extends KeyedController {
                 .filter(set ->
                         BuiltInDns.COREDNS.namespace().equals(set.getMetadata().getNamespace()))
                 .forEach(set -> context.api().delete(set, ObjectApi.Dependents.BACKGROUND));
-        DeploymentStatus status = BuiltInDnsStatus.of(deployment, nodes.all(), now());
-        statuses.change(deployment, live -> live.setStatus(status));
+        statuses.change(deployment, live -> live.setStatus(BuiltInDnsStatus.of(live, nodes.all(), now())));
         return Result.done();
     }
 
@@ -381,26 +382,21 @@ public final class DeploymentController extends KeyedController {
                 .orElse(Result.done());
     }
 
-    /**
-     * Returns the status with any recently written Progressing condition that it lacks because it was computed from a stale copy of the
-     * Deployment.
-     */
+    /** Returns the status, which was computed from a stale copy, with the conditions that were written since and that it has not changed. */
     private static DeploymentStatus keepingNewer(Deployment live, Deployment seen, DeploymentStatus status) {
-        var written = Progress.condition(Progress.before(live), Progress.PROGRESSING);
-        var known = Progress.condition(Progress.before(seen), Progress.PROGRESSING);
-        var judged = Progress.condition(status, Progress.PROGRESSING);
-        boolean isUntouched = judged.equals(known);
-        if (isUntouched && written.isPresent() && !written.equals(known)) {
-            DeploymentStatus rest = Progress.without(status, Progress.PROGRESSING);
-            List<DeploymentCondition> conditions = new ArrayList<>(rest.getConditions());
-            conditions.add(written.get());
-            rest.setConditions(conditions);
-            rest.setCollisionCount(Progress.before(live).getCollisionCount());
-            return rest;
+        DeploymentStatus written = Progress.before(live);
+        boolean isUntouched = Progress.condition(status, Progress.PROGRESSING)
+                .equals(Progress.condition(Progress.before(seen), Progress.PROGRESSING));
+        Set<String> owned = isUntouched
+                ? Set.of("Available", "ReplicaFailure")
+                : Set.of("Available", "ReplicaFailure", Progress.PROGRESSING);
+        DeploymentStatus merged = Progress.status(status);
+        if (!written.getConditions().equals(Progress.before(seen).getConditions())) {
+            merged.setConditions(ConditionLists.withOwned(
+                    written.getConditions(), status.getConditions(), owned, DeploymentCondition::getType));
         }
-        DeploymentStatus copy = Progress.status(status);
-        copy.setCollisionCount(Progress.before(live).getCollisionCount());
-        return copy;
+        merged.setCollisionCount(written.getCollisionCount());
+        return merged;
     }
 
     private DeploymentStatus withReplicaFailure(

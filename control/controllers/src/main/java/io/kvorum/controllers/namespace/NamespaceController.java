@@ -6,8 +6,8 @@ import io.fabric8.kubernetes.api.model.NamespaceCondition;
 import io.fabric8.kubernetes.api.model.NamespaceConditionBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ApiResource;
+import io.kvorum.client.ConditionLists;
 import io.kvorum.client.Discovery;
-import io.kvorum.client.Json;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.reconcile.Result;
@@ -143,32 +143,30 @@ public final class NamespaceController extends KeyedController {
                                 ? "All content-preserving finalizers finished"
                                 : "Some content in the namespace has finalizers remaining: " + left.finalizersText()));
         List<NamespaceCondition> merged = merged(namespace, wanted);
-        if (!Json.text(merged)
-                .equals(Json.text(
-                        namespace.getStatus() == null
-                                ? List.of()
-                                : namespace.getStatus().getConditions()))) {
+        if (!conditions(namespace).containsAll(merged)) {
             context.api()
                     .changeStatus(
-                            Namespace.class,
-                            ObjectKey.of(namespace),
+                            namespace,
                             live -> new NamespaceBuilder(live)
                                     .editOrNewStatus()
-                                    .withConditions(merged)
+                                    .withConditions(
+                                            ConditionLists.with(conditions(live), merged, NamespaceCondition::getType))
                                     .endStatus()
                                     .build());
         }
     }
 
+    private static List<NamespaceCondition> conditions(Namespace namespace) {
+        return namespace.getStatus() == null ? List.of() : namespace.getStatus().getConditions();
+    }
+
     private List<NamespaceCondition> merged(Namespace namespace, List<NamespaceCondition> wanted) {
         List<NamespaceCondition> merged = new ArrayList<>();
         for (NamespaceCondition next : wanted) {
-            NamespaceCondition known = namespace.getStatus() == null
-                    ? null
-                    : namespace.getStatus().getConditions().stream()
-                            .filter(old -> next.getType().equals(old.getType()))
-                            .findFirst()
-                            .orElse(null);
+            NamespaceCondition known = conditions(namespace).stream()
+                    .filter(old -> next.getType().equals(old.getType()))
+                    .findFirst()
+                    .orElse(null);
             boolean isSame = known != null
                     && next.getStatus().equals(known.getStatus())
                     && next.getMessage().equals(known.getMessage());

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.ConditionBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.IPAddress;
 import io.fabric8.kubernetes.api.model.networking.v1.ServiceCIDR;
 import io.fabric8.kubernetes.api.model.networking.v1.ServiceCIDRBuilder;
+import io.kvorum.client.ConditionLists;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.reconcile.Result;
@@ -114,7 +115,12 @@ public final class ServiceCidrController extends KeyedController {
                         ObjectKey.of(cidr),
                         live -> new ServiceCIDRBuilder(live)
                                 .editOrNewStatus()
-                                .withConditions(ready)
+                                .withConditions(ConditionLists.with(
+                                        live.getStatus() == null
+                                                ? List.of()
+                                                : live.getStatus().getConditions(),
+                                        List.of(ready),
+                                        Condition::getType))
                                 .endStatus()
                                 .build());
     }

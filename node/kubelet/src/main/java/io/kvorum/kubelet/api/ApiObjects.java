@@ -4,7 +4,6 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaimCondition;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -28,6 +27,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * {@link ClusterObjects} backed by the API server. Single objects are read on demand, as the node's permissions allow; Services come
@@ -72,13 +72,12 @@ public final class ApiObjects implements ClusterObjects {
 
     @Override
     public void tellCapacity(PersistentVolumeClaim claim, Quantity capacity) {
-        List<PersistentVolumeClaimCondition> others = claim.getStatus().getConditions().stream()
-                .filter(condition -> !RESIZING.contains(condition.getType()))
-                .toList();
-        api.mergePatchStatus(PersistentVolumeClaim.class, ObjectKey.of(claim), """
-                {"status":{"capacity":{"storage":"%s"},"conditions":%s,"allocatedResourceStatuses":{"storage":null}}}
-                """.formatted(
-                        capacity, api.client().getKubernetesSerialization().asJson(others)));
+        String deletions = RESIZING.stream()
+                .map(type -> "{\"type\":\"" + type + "\",\"$patch\":\"delete\"}")
+                .collect(Collectors.joining(","));
+        api.strategicPatchStatus(PersistentVolumeClaim.class, ObjectKey.of(claim), """
+                {"status":{"capacity":{"storage":"%s"},"conditions":[%s],"allocatedResourceStatuses":{"storage":null}}}
+                """.formatted(capacity, deletions));
     }
 
     @Override

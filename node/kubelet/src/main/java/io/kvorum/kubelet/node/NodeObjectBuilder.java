@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /** Builds the Node object of this host. Reads host information; otherwise pure. */
 final class NodeObjectBuilder {
     /** A condition that the cluster status reads. It exists only while it is true. */
-    private static final String DNS_UNAVAILABLE = "ClusterDNSUnavailable";
+    static final String DNS_UNAVAILABLE = "ClusterDNSUnavailable";
 
     private static final int MAX_IMAGES = 50;
 
@@ -239,12 +239,6 @@ final class NodeObjectBuilder {
                 .withLastHeartbeatTime(moment)
                 .withLastTransitionTime(transition(condition, before).orElse(moment))
                 .build());
-        List<NodeCondition> known = Optional.ofNullable(before.getConditions()).orElse(List.of());
-        known.stream()
-                .filter(old -> !DNS_UNAVAILABLE.equals(old.getType()))
-                .filter(old ->
-                        conditions.stream().noneMatch(own -> own.getType().equals(old.getType())))
-                .forEach(conditions::add);
         return conditions;
     }
 

@@ -164,6 +164,8 @@ public final class NodeStatusReporter implements AutoCloseable {
         Node node = registered();
         reported = Optional.ofNullable(node.getStatus()).orElseGet(NodeStatus::new);
         events.started(reported, new HostInfo().bootId());
+        // k3d waits for this line.
+        LOG.atInfo().addKeyValue("node", config.identity().name()).log("Successfully registered node");
         report();
         leaseTask.start();
         statusTask.start();
@@ -262,16 +264,24 @@ public final class NodeStatusReporter implements AutoCloseable {
             return true;
         }
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
-        // A merge patch keeps omitted fields, so an empty volumesInUse must be set to null.
+        // A patch keeps omitted fields, so an empty volumesInUse must be set to null.
         ObjectNode changed = patch.putObject("status").putNull("volumesInUse");
         changed.setAll((ObjectNode)
                 JSON.readTree(api.client().getKubernetesSerialization().asJson(status)));
         extended.forEach(changed.withObjectProperty("allocatable")::put);
         if (config.identity().awaitsCloud() && hasAddresses(reported)) {
             changed.remove("addresses"); // The cloud controller manager sets the addresses.
+        } else {
+            changed.withArrayProperty("addresses").addObject().put("$patch", "replace");
+        }
+        if (found.dnsFailure().isEmpty()) {
+            changed.withArrayProperty("conditions")
+                    .addObject()
+                    .put("type", NodeObjectBuilder.DNS_UNAVAILABLE)
+                    .put("$patch", "delete");
         }
         ObjectKey key = ObjectKey.ofCluster(config.identity().name());
-        if (api.mergePatchStatus(Node.class, key, JSON.writeValueAsString(patch))
+        if (api.strategicPatchStatus(Node.class, key, JSON.writeValueAsString(patch))
                 .isPresent()) {
             events.changed(reported, status);
             reported = status;
@@ -316,10 +326,17 @@ public final class NodeStatusReporter implements AutoCloseable {
         ObjectKey key = new ObjectKey(LEASES, config.identity().name());
         ZonedDateTime now = ZonedDateTime.ofInstant(clock.instant().truncatedTo(ChronoUnit.MICROS), ZoneOffset.UTC);
         OwnerReference owner = owner();
-        Optional<Lease> renewed = api.mergePatch(Lease.class, key, """
-            {"metadata":{"ownerReferences":[%s]},"spec":{"renewTime":"%s"}}
-            """.formatted(
-                        api.client().getKubernetesSerialization().asJson(owner), microTime(now)));
+        Optional<Lease> renewed =
+                api.mergePatch(Lease.class, key, "{\"spec\":{\"renewTime\":\"%s\"}}".formatted(microTime(now)));
+        renewed.filter(lease -> !lease.hasOwnerReferenceFor(nodeUid))
+                .ifPresent(lease -> api.change(
+                        lease,
+                        live -> new LeaseBuilder(live)
+                                .editMetadata()
+                                .removeMatchingFromOwnerReferences(other -> "Node".equals(other.getKind()))
+                                .addToOwnerReferences(owner)
+                                .endMetadata()
+                                .build()));
         if (renewed.isEmpty()) {
             api.createIfAbsent(new LeaseBuilder()
                     .withNewMetadata()
