@@ -6,6 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,17 @@ record ObjectSet(String owner, ManifestApi cluster) {
     private static final String OWNER_KIND = Addon.VERSION + ", Kind=" + Addon.KIND;
     private static final String OWNER_NAME = PREFIX + "owner-name";
 
+    /** An exported object has these fields, which server-side apply would reject or take as preconditions. */
+    private static final List<String> SET_BY_SERVER = List.of(
+            "uid",
+            "resourceVersion",
+            "generation",
+            "creationTimestamp",
+            "deletionTimestamp",
+            "deletionGracePeriodSeconds",
+            "managedFields",
+            "selfLink");
+
     /**
      * Applies the object as part of this file.
      *
@@ -31,6 +43,7 @@ record ObjectSet(String owner, ManifestApi cluster) {
     void apply(ApiPaths.Resource resource, ObjectNode object) throws IOException {
         ObjectNode marked = object.deepCopy();
         ObjectNode metadata = marked.withObject("/metadata");
+        metadata.remove(SET_BY_SERVER);
         member(metadata, "labels").put(PREFIX + "hash", hash());
         member(metadata, "annotations")
                 .put(PREFIX + "id", "")

@@ -35,6 +35,7 @@ import io.kvorum.kubelet.linux.SystemdSlices;
 import io.kvorum.kubelet.meter.RuntimeCallMeters;
 import io.kvorum.kubelet.mirror.ImageMirror;
 import io.kvorum.kubelet.registry.RegistryHosts;
+import io.kvorum.kubelet.registry.RewriteRedirector;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.model.task.Threads;
 import io.kvorum.process.Command;
@@ -109,6 +110,8 @@ public final class NodeRuntime implements AutoCloseable {
             Path bundledImages,
             RuntimeEndpoints endpoints) {}
 
+    private final RewriteRedirector redirector;
+
     private NodeRuntime(Plan plan) {
         this.endpoints = plan.endpoints().effective(plan.paths());
         ContainerdPrograms programs = plan.programs().containerd();
@@ -125,6 +128,7 @@ public final class NodeRuntime implements AutoCloseable {
                 STREAM_PORT,
                 plan.registries());
         this.plan = plan;
+        this.redirector = new RewriteRedirector(plan.registries().registries());
         this.cgroupDriver = host.cgroupDriver();
         this.containerd = new Containerd(settings, plan.programs(), template, plan.network(), this::onResponding);
         Path socket = endpoints.runtime().orElse(plan.paths().containerdSocket());
@@ -195,6 +199,7 @@ public final class NodeRuntime implements AutoCloseable {
     /** Any failure is thrown by {@link #awaitUp}, and ends the process. */
     private void startContainerd() {
         try {
+            redirector.start();
             ExternalRuntime.leavePrevious(endpoints, plan.paths());
             prepareSystemd();
             if (isExternal()) {
@@ -446,6 +451,7 @@ public final class NodeRuntime implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         imported.countDown();
+        redirector.close();
         cri.close();
         if (stopsOnClose) {
             containerd.stop();

@@ -7,8 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A {@code rewrite} rule of a mirror that puts a prefix before every repository name, such as {@code "^(.*)": "proxy/$1"}. Only K3s's
- * own containerd can apply other rules; any containerd can apply this one, as a part of the mirror's URL.
+ * A {@code rewrite} rule of a mirror that puts a prefix before every repository name, such as {@code "^(.*)": "proxy/$1"}. It becomes a part of the mirror's URL, and needs no {@link RewriteRedirector}.
  *
  * @param prefix without a trailing slash
  */
@@ -27,8 +26,8 @@ record MirrorRewrite(String prefix) {
                 : Optional.empty();
     }
 
-    URI applyTo(URI endpoint) {
+    String urlAt(URI endpoint) {
         String path = endpoint.getRawPath().replaceFirst("/+$", "");
-        return endpoint.resolve((path.isEmpty() ? "/v2" : path) + "/" + prefix);
+        return endpoint.resolve(path.isEmpty() ? "/v2" : path) + "/" + prefix;
     }
 }

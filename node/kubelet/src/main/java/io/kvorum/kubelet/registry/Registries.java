@@ -16,9 +16,14 @@ import java.util.TreeSet;
  *
  * @param mirrors the endpoints to try first, in order, by registry; {@code *} for all other registries
  * @param access credentials and TLS settings, by host and port
+ * @param rewrites the rules that the URLs of the mirrors do not include, by registry
  */
-public record Registries(SortedMap<String, List<URI>> mirrors, SortedMap<String, Access> access) {
-    public static final Registries NONE = new Registries(Collections.emptySortedMap(), Collections.emptySortedMap());
+public record Registries(
+        SortedMap<String, List<URI>> mirrors,
+        SortedMap<String, Access> access,
+        SortedMap<String, RewriteRules> rewrites) {
+    public static final Registries NONE =
+            new Registries(Collections.emptySortedMap(), Collections.emptySortedMap(), Collections.emptySortedMap());
     /** The wildcard for all registries without their own mirrors. */
     public static final String ALL_OTHERS = "*";
 
@@ -27,6 +32,7 @@ public record Registries(SortedMap<String, List<URI>> mirrors, SortedMap<String,
     public Registries {
         mirrors = Collections.unmodifiableSortedMap(new TreeMap<>(mirrors));
         access = Collections.unmodifiableSortedMap(new TreeMap<>(access));
+        rewrites = Collections.unmodifiableSortedMap(new TreeMap<>(rewrites));
     }
 
     /**

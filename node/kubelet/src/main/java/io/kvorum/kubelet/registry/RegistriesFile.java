@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.registry;
 
+import com.google.re2j.PatternSyntaxException;
 import io.kvorum.kubelet.registry.Registries.Access;
 import io.kvorum.kubelet.registry.Registries.ClientCertificate;
 import io.kvorum.kubelet.registry.Registries.Credentials;
@@ -25,7 +26,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
  * Parses {@code mirrors} and {@code configs} in K3s's {@code registries.yaml}. Invalid entries are reported and ignored, so that the
- * node still starts. Only an unsupported {@code rewrite} is an {@link OperatorError}. Not thread-safe.
+ * node still starts. Only an invalid {@code rewrite} is an {@link OperatorError}. Not thread-safe.
  */
 public final class RegistriesFile {
     private static final int LIMIT_BYTES = 1 << 20;
@@ -41,6 +42,7 @@ public final class RegistriesFile {
     private final List<String> complaints = new ArrayList<>();
     private final SortedMap<String, List<URI>> mirrors = new TreeMap<>();
     private final SortedMap<String, Access> access = new TreeMap<>();
+    private final SortedMap<String, RewriteRules> rewrites = new TreeMap<>();
 
     private RegistriesFile(Path file) {
         this.file = file;
@@ -70,7 +72,7 @@ public final class RegistriesFile {
             complaints.add("is ignored: it is not valid YAML: " + reason);
         }
         List<String> told = complaints.stream().map(each -> file + " " + each).toList();
-        return new Reading(new Registries(mirrors, access), told);
+        return new Reading(new Registries(mirrors, access, rewrites), told);
     }
 
     private void document(String text) {
@@ -124,33 +126,35 @@ public final class RegistriesFile {
 
     private void mirror(YamlField mirror) {
         List<URI> endpoints = new ArrayList<>();
-        Optional<MirrorRewrite> rewrite = Optional.empty();
+        List<YamlField> rules = List.of();
         for (YamlField field : fields(mirror)) {
             switch (field.name()) {
                 case "endpoint" ->
                     field.texts().forEach(text -> endpoint(field, text).ifPresent(endpoints::add));
-                case "rewrite" -> rewrite = rewrite(field);
+                case "rewrite" -> rules = fields(field);
                 default -> complain(field, "is unknown and is ignored");
             }
         }
-        rewrite.ifPresent(rule -> endpoints.replaceAll(rule::applyTo));
+        Optional<MirrorRewrite> prefix = MirrorRewrite.of(rules);
+        if (prefix.isPresent()) {
+            endpoints.replaceAll(endpoint -> URI.create(prefix.get().urlAt(endpoint)));
+        } else if (!rules.isEmpty()) {
+            rewrites.put(
+                    mirror.name(),
+                    new RewriteRules(rules.stream().map(this::rule).toList()));
+        }
         mirrors.put(mirror.name(), endpoints.stream().distinct().toList());
     }
 
-    /**
-     * Parses a mirror's rewrite rules. Fails for an unsupported rule, because ignoring the rule would pull different images than the
-     * administrator intended.
-     */
-    private Optional<MirrorRewrite> rewrite(YamlField field) {
-        List<YamlField> rules = fields(field);
-        Optional<MirrorRewrite> rewrite = MirrorRewrite.of(rules);
-        if (rewrite.isEmpty() && !rules.isEmpty()) {
-            throw new OperatorError(file + " "
-                    + field.complaint(
-                            "is not supported: the only supported rule adds a prefix to all names, such as \"^(.*)\": \"mirror/$1\";"
-                                    + " change or remove it"));
+    /** Fails for an invalid rule, because ignoring it would pull other images than the administrator intended. */
+    private RewriteRules.Rule rule(YamlField rule) {
+        try {
+            return new RewriteRules.Rule(com.google.re2j.Pattern.compile(rule.name()), rule.text());
+        } catch (PatternSyntaxException invalid) {
+            throw new OperatorError(
+                    file + " " + rule.complaint("is not a valid regular expression: " + invalid.getDescription()),
+                    invalid);
         }
-        return rewrite;
     }
 
     private Optional<URI> endpoint(YamlField field, String given) {

@@ -181,9 +181,11 @@ public final class RegistryHosts {
             toml.append("\n[host]\n");
         }
         for (URI mirror : mirrors) {
-            toml.append("\n[host.").append(quoted(mirror.toString())).append("]\n");
+            URI url =
+                    registries.rewrites().containsKey(name) ? RewriteRedirector.url(registries, name, mirror) : mirror;
+            toml.append("\n[host.").append(quoted(url)).append("]\n");
             toml.append("  capabilities = [\"pull\", \"resolve\"]\n");
-            if (mirror.getPath() != null && mirror.getPath().length() > 1) {
+            if (url.getPath() != null && url.getPath().length() > 1) {
                 toml.append("  override_path = true\n");
             }
             toml.append(entrance(mirror.getAuthority()).indent(2));

@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RegistriesFileTest {
@@ -55,12 +56,28 @@ class RegistriesFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"'^rancher/(.*)': 'mirror/$1'", "'^(.*)': '$1-x'", "'^(.*)': '../$1'", "'(.*)': 'a/$1', b: c"})
-    void anyOtherRewriteIsRejected(String rules) {
-        assertThatThrownBy(() -> read("mirrors: {docker.io: {endpoint: [a], rewrite: {%s}}}".formatted(rules)))
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            '^rancher/(.*)': 'proxy/rancher/$1'        | rancher/pause | proxy/rancher/pause
+            '^rancher/(.*)': 'proxy/rancher/$1'        | library/nginx | library/nginx
+            '(.*)': '${1}_x'                           | a/b           | a/b_x
+            '^(?P<team>.*)/(.*)': '$team-$2$1x'        | a/b           | a-b
+            '^x/': 'first/', '^.*/': 'second/', a: b   | y/a           | second/a
+            """)
+    void otherRewritesRedirect(String rules, String name, String rewritten) throws IOException {
+        Registries registries = read("mirrors: {docker.io: {endpoint: [a, 'b/api'], rewrite: {%s}}}".formatted(rules))
+                .registries();
+
+        assertThat(new RegistryHosts(registries).files().get("docker.io"))
+                .contains("[host.\"http://127.0.0.1:254/0/1\"]");
+        assertThat(new RewriteRedirector(registries).target("/0/1/" + name + "/manifests/1"))
+                .hasValue("https://b/api/" + rewritten + "/manifests/1");
+    }
+
+    @Test
+    void invalidRewriteIsRejected() {
+        assertThatThrownBy(() -> read("mirrors: {docker.io: {endpoint: [a], rewrite: {'(a': b}}}"))
                 .isInstanceOf(OperatorError.class)
-                .hasMessageContaining("registries.yaml line 1: mirrors.docker.io.rewrite is not supported");
+                .hasMessageContainingAll("registries.yaml line 1", "is not a valid regular expression");
     }
 
     /** containerd rejects a file with a duplicate endpoint. */

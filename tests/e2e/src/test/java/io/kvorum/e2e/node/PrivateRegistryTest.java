@@ -56,7 +56,7 @@ class PrivateRegistryTest {
                 endpoint: ["https://%1$s"]
               other.example.com:
                 endpoint: ["https://%1$s"]
-                rewrite: {"^(.*)": "shop/$1"}
+                rewrite: {"^cash/(.*)": "shop/$1"}
             configs:
               "%1$s":
                 auth: {username: till, password: open sesame}
@@ -97,7 +97,7 @@ class PrivateRegistryTest {
 
     @Test
     void theMirrorReceivesTheRewrittenName() {
-        server.kubectl("run", "rewritten", "--image=other.example.com/till:1", "--", "sleep", "3600");
+        server.kubectl("run", "rewritten", "--image=other.example.com/cash/till:1", "--", "sleep", "3600");
         server.kubectl("wait", "--for=condition=Ready", "pod/rewritten", "--timeout=60s");
         assertThat(server.kubectl("describe", "pod", "rewritten")).contains("Successfully pulled image");
     }

@@ -19,11 +19,11 @@ class StartFailureTest {
     private static final Lab lab = new Lab("fail", "10.98.0", 1);
 
     @Test
-    void unsupportedRegistryRewriteIsNamed() {
-        String script = "echo 'mirrors: {docker.io: {rewrite: {a: b}}}' >/etc/registries.yaml;"
+    void invalidRegistryRewriteIsNamed() {
+        String script = "echo 'mirrors: {docker.io: {rewrite: {a(: b}}}' >/etc/registries.yaml;"
                 + " exec %s server --data-dir /var/lib/rancher/rewrite --private-registry /etc/registries.yaml";
 
-        assertThat(onlyLine(run(script))).contains("/etc/registries.yaml line 1", "rewrite is not supported");
+        assertThat(onlyLine(run(script))).contains("/etc/registries.yaml line 1", "is not a valid regular expression");
     }
 
     @Test
