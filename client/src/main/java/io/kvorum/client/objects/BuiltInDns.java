@@ -11,6 +11,9 @@ public final class BuiltInDns {
     /** Marks an object that {@code --disable=coredns} removes. On the Deployment, its value is the placeholder image. */
     public static final String ANNOTATION = "kvorum.io/built-in-dns";
 
+    /** Marks the objects of {@code --coredns-pods}. On the Service, it means that the pods have taken over. */
+    public static final String PODS_ANNOTATION = "kvorum.io/coredns-pods";
+
     public static final ObjectKey SERVICE = new ObjectKey("kube-system", "kube-dns");
 
     /** The key of both the Deployment and the ConfigMap. */
@@ -21,6 +24,11 @@ public final class BuiltInDns {
     public static boolean isMarked(HasMetadata object) {
         Map<String, String> annotations = object.getMetadata().getAnnotations();
         return annotations != null && annotations.containsKey(ANNOTATION);
+    }
+
+    public static boolean isForPods(HasMetadata object) {
+        Map<String, String> annotations = object.getMetadata().getAnnotations();
+        return annotations != null && annotations.containsKey(PODS_ANNOTATION);
     }
 
     /** Returns true for the Deployment that has no pods. Once a user sets another image, it is an ordinary Deployment. */

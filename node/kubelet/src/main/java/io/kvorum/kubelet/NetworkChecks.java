@@ -101,6 +101,7 @@ final class NetworkChecks implements AutoCloseable {
         monitor.measure(
                 Schedule.every(INTERVAL.multipliedBy(3)).confirmedFor(Duration.ofMinutes(1)),
                 parts.dns()::checkUpstream);
+        monitor.watch(() -> parts.dnsScope().isBuiltIn() ? parts.dns().checkConfiguration() : List.of());
         if (probe.isPresent()) {
             monitor.measure(Schedule.every(Duration.ofMinutes(5)), this::foreignConfiguration);
         }

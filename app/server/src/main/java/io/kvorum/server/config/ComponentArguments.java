@@ -46,7 +46,7 @@ public final class ComponentArguments {
 
     private ComponentArguments() {}
 
-    static List<ComponentArgument> apiServer() {
+    public static List<ComponentArgument> apiServer() {
         String ports = ServerOptions.SERVICE_NODE_PORT_RANGE.name();
         return Stream.of(
                         ApiSettings.ALL,
@@ -66,7 +66,7 @@ public final class ComponentArguments {
         return EtcdArguments.ALL;
     }
 
-    static List<ComponentArgument> controllerManager() {
+    public static List<ComponentArgument> controllerManager() {
         return Stream.concat(
                         ControllerArguments.ALL.stream(),
                         Stream.of(
@@ -77,7 +77,7 @@ public final class ComponentArguments {
                 .toList();
     }
 
-    static List<ComponentArgument> scheduler() {
+    public static List<ComponentArgument> scheduler() {
         return List.of(
                 SchedulerFile.ARGUMENT,
                 BIND_ADDRESS,

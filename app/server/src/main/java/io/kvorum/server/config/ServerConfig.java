@@ -53,6 +53,7 @@ public record ServerConfig(
         ServerRoles roles,
         DeferredFlags deferredFlags,
         List<String> disabled,
+        Optional<Boolean> hasDnsPods,
         Path localVolumes,
         HelmJobs helmJobs,
         Map<String, String> apiserverArguments,

@@ -127,6 +127,9 @@ public final class ServerConfigReader {
                 roles,
                 deferred,
                 disabled(),
+                settings.isSet(ServerOptions.COREDNS_PODS)
+                        ? Optional.of(settings.isOn(ServerOptions.COREDNS_PODS))
+                        : Optional.empty(),
                 localVolumes(dataDir),
                 helmJobs(),
                 settings.arguments(ServerOptions.KUBE_APISERVER_ARG),

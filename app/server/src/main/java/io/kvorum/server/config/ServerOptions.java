@@ -162,6 +162,10 @@ public final class ServerOptions {
             .scope(Scope.SITE_AT_CREATION)
             .defaultValue("cluster.local")
             .help("DNS domain of the cluster");
+    static final Option<Boolean> COREDNS_PODS = NETWORK.flag("coredns-pods", BOOLEAN)
+            .scope(Scope.SITE)
+            .help(
+                    "Run the real CoreDNS instead of the built-in DNS servers; without this flag, a cluster keeps its choice, and a new one with --flannel-backend=none gets CoreDNS");
     static final Option<String> FLANNEL_BACKEND = NETWORK.flag("flannel-backend", STRING)
             .scope(Scope.SITE_AT_CREATION)
             .defaultValue("vxlan")

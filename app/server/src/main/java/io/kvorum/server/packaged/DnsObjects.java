@@ -11,12 +11,14 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ObjectApi;
+import io.kvorum.client.informer.Informer;
 import io.kvorum.client.objects.BuiltInDns;
 import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.client.reconcile.ControlLoop;
 import io.kvorum.client.reconcile.Result;
 import io.kvorum.model.IpFamily;
 import io.kvorum.network.dns.DnsConfig;
+import io.kvorum.server.config.ServerConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,12 +35,10 @@ final class DnsObjects implements AutoCloseable {
     static final String NAME = "coredns";
 
     private static final Duration UPGRADE_CHECK_INTERVAL = Duration.ofSeconds(30);
-    private static final Map<String, String> LABELS = Map.of("k8s-app", "kube-dns");
-    private static final Map<String, String> DATA = Map.of(
-            "Corefile",
-            "# Kvorum does not read this file. Configure DNS in the ConfigMap coredns-custom.\n",
-            "NodeHosts",
-            "");
+    static final Map<String, String> LABELS = Map.of("k8s-app", "kube-dns");
+    static final String NO_COREFILE =
+            "# Kvorum does not read this file. Configure DNS in the ConfigMap coredns-custom.\n";
+    static final Map<String, String> DATA = Map.of("Corefile", NO_COREFILE, "NodeHosts", "");
 
     private final ControlLoop loop;
 
@@ -48,9 +48,28 @@ final class DnsObjects implements AutoCloseable {
         loop.enqueue(BuiltInDns.COREDNS);
     }
 
-    /** @param pauseImage present on all nodes; an earlier release runs it after a rollback */
-    static DnsObjects startCreation(KubernetesClient client, String pauseImage) {
-        return new DnsObjects(() -> create(new ObjectApi(client), pauseImage));
+    static DnsObjects start(KubernetesClient client, ServerConfig config, Informer<Node> nodes) {
+        var api = new ObjectApi(client);
+        var pods = new CoreDnsPods(
+                api,
+                new CoreDnsPods.Settings(
+                        config.network().clusterDomain(), config.helmJobs().registry()),
+                nodes);
+        return new DnsObjects(() -> {
+            if (config.hasDnsPods().orElseGet(() -> hasPodsByDefault(api, config))) {
+                return pods.reconcile();
+            }
+            CoreDnsPods.remove(api);
+            // The pause image is on all nodes; an earlier release runs it after a rollback.
+            return config.runsAgent() ? create(api, config.node().pauseImage()) : Result.done();
+        });
+    }
+
+    /** A cluster keeps what it has. A new one with another CNI plugin gets pods, because that plugin's policies select them. */
+    private static boolean hasPodsByDefault(ObjectApi api, ServerConfig config) {
+        return api.find(Deployment.class, BuiltInDns.COREDNS)
+                .map(BuiltInDns::isForPods)
+                .orElse(config.cluster().flannelBackend().equals("none"));
     }
 
     static DnsObjects startRemoval(KubernetesClient client) {
@@ -108,7 +127,7 @@ final class DnsObjects implements AutoCloseable {
                 .build();
     }
 
-    private static ObjectMeta metadata(String mark) {
+    static ObjectMeta metadata(String mark) {
         return new ObjectMetaBuilder()
                 .withNamespace(BuiltInDns.COREDNS.namespace())
                 .withName(NAME)
@@ -118,6 +137,7 @@ final class DnsObjects implements AutoCloseable {
     }
 
     private static Result remove(ObjectApi api) {
+        CoreDnsPods.remove(api);
         Consumer<HasMetadata> delete = object -> api.delete(object, ObjectApi.Dependents.BACKGROUND);
         api.find(Service.class, BuiltInDns.SERVICE)
                 .filter(service -> BuiltInDns.isMarked(service)

@@ -1,5 +1,6 @@
 package io.kvorum.server.packaged;
 
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.TrustedPlacement;
@@ -36,10 +37,8 @@ public final class PackagedComponents {
         String host = config.node().name();
         if (!isWanted(DnsObjects.NAME)) {
             tasks.started(DnsObjects.NAME, DnsObjects.startRemoval(client));
-        } else if (config.runsAgent() && !isSkipped(DnsObjects.NAME)) {
-            tasks.started(
-                    DnsObjects.NAME,
-                    DnsObjects.startCreation(client, config.node().pauseImage()));
+        } else if (!isSkipped(DnsObjects.NAME)) {
+            tasks.started(DnsObjects.NAME, DnsObjects.start(client, config, informers.of(Node.class)));
         }
         if (isWanted(LocalStorage.NAME) && (!isSkipped(LocalStorage.NAME) || LocalStorage.isThere(client))) {
             String directory = config.localVolumes().toString();

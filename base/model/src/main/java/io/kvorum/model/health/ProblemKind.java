@@ -239,6 +239,20 @@ public enum ProblemKind {
             "pod-network",
             "Check the site's uplink, and the name servers in the host's /etc/resolv.conf.",
             "cat /etc/resolv.conf"),
+    DNS_CONFIGURATION_UNSUPPORTED(
+            "DnsConfigurationUnsupported",
+            WARNING,
+            SHARED,
+            "pod-network",
+            "Correct the ConfigMap coredns-custom, or run the real CoreDNS with the setting coredns-pods.",
+            "k3s site set coredns-pods=true"),
+    VULNERABLE_IMAGE(
+            "VulnerableImage",
+            ADVICE,
+            SHARED,
+            "pod-network",
+            "Give the node access to a registry, or import the named image, and restart the pods.",
+            "kubectl -n kube-system rollout restart deployment/traefik"),
     VIRTUAL_IP_UNREACHABLE(
             "VirtualIpUnreachable",
             CRITICAL,

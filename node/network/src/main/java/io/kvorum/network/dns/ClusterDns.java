@@ -5,6 +5,7 @@ import io.kvorum.client.informer.Informers;
 import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.health.NodeProblem;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.network.ActualEndpoints;
 import io.kvorum.network.IpBatch;
@@ -62,7 +63,7 @@ public final class ClusterDns implements AutoCloseable {
                 .build(this::listen);
     }
 
-    /** Describes each part of the data of {@code coredns-custom} that the server would ignore. Sends no query. */
+    /** Describes each part of the data of {@code coredns-custom} that the server cannot apply. Sends no query. */
     public static List<String> unsupportedParts(Map<String, String> data) {
         var unused = new Forwarder(
                 List::of, ResponderFactory.UPSTREAM_TIMEOUT, InstantSource.fixed(Instant.EPOCH), new SecureRandom());
@@ -101,6 +102,16 @@ public final class ClusterDns implements AutoCloseable {
     /** Checks the upstream name servers. Blocks, but sends a query only after a pod's query has failed. */
     public List<NodeProblem> checkUpstream() {
         return forwarder.check();
+    }
+
+    /** Reports the first part of {@code coredns-custom} that cannot be applied. */
+    public List<NodeProblem> checkConfiguration() {
+        return custom.get().problems().stream()
+                .limit(1)
+                .map(problem -> new NodeProblem(
+                        ProblemKind.DNS_CONFIGURATION_UNSUPPORTED,
+                        "cluster DNS cannot apply \"%s\", so the names that it covers may fail".formatted(problem)))
+                .toList();
     }
 
     /** Restores the listen address if it was removed, in the background. */

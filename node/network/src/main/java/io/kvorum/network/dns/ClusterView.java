@@ -18,6 +18,9 @@ interface ClusterView {
 
     boolean hasNamespace(String name);
 
-    /** Returns the internal addresses of a node. */
+    /** Returns the names of the servers with this internal address. */
+    List<String> serversAt(String address);
+
+    /** Returns the internal addresses of a node. Only a server has a name with dots, because an agent could choose any public name. */
     List<String> nodeAddresses(String name);
 }

@@ -56,7 +56,7 @@ final class ClusterZone {
         if (name.subdomain(IPV4_REVERSE) || name.subdomain(IPV6_REVERSE)) {
             return reverse(name, type);
         }
-        return name.labels() == 2 ? node(name, type) : new NotOurs();
+        return node(name, type);
     }
 
     /** A name and a record type. A query for ANY returns addresses. */
@@ -274,6 +274,7 @@ final class ClusterZone {
             return List.of(nameOf(service.get()));
         }
         List<Name> names = new ArrayList<>();
+        cluster.serversAt(address).forEach(server -> names.add(below(Name.root, server)));
         cluster.slicesWith(address).stream()
                 .flatMap(slice -> NamedEndpoint.serviceOf(slice).stream()
                         .flatMap(name -> cluster.service(slice.getMetadata().getNamespace(), name).stream()))
@@ -286,7 +287,7 @@ final class ClusterZone {
     }
 
     private ZoneAnswer node(Name name, int type) {
-        List<String> addresses = cluster.nodeAddresses(name.getLabelString(0).toLowerCase(Locale.ROOT));
+        List<String> addresses = cluster.nodeAddresses(name.toString(true).toLowerCase(Locale.ROOT));
         if (addresses.isEmpty()) {
             return new NotOurs();
         }

@@ -8,7 +8,7 @@ import org.xbill.DNS.Name;
  * The configuration from the ConfigMap {@code coredns-custom}; see {@link CustomDnsReader}. Thread-safe.
  *
  * @param overrides applies to all names that no server block matches
- * @param problems the entries that are invalid or unsupported and are ignored
+ * @param problems the entries that are invalid or unsupported
  */
 record CustomDns(ServerBlock overrides, List<ServerBlock> servers, List<String> problems) {
     static final CustomDns NONE = new CustomDns(ServerBlock.NONE, List.of(), List.of());

@@ -1,5 +1,6 @@
 package io.kvorum.network.dns;
 
+import io.kvorum.model.IpNetwork;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -9,7 +10,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.ReverseMap;
 import org.xbill.DNS.TextParseException;
 
 /**
@@ -46,9 +49,12 @@ final class CustomDnsReader {
         List<ServerBlock> servers = new ArrayList<>();
         for (Map.Entry<String, String> file : files.entrySet()) {
             if (file.getKey().endsWith(".override")) {
-                overrides.addAll(entries(file));
+                entries(file).ifPresentOrElse(overrides::addAll, () -> servers.add(failing(Name.root)));
             } else if (file.getKey().endsWith(".server")) {
-                entries(file).forEach(server -> read(server).ifPresent(servers::add));
+                entries(file)
+                        .ifPresentOrElse(
+                                blocks -> blocks.forEach(block -> read(block).ifPresent(servers::add)),
+                                () -> zonesIn(file.getValue()).forEach(zone -> servers.add(failing(zone))));
             }
         }
         ServerBlock forAll = plugins.read(List.of(Name.root), overrides, problems);
@@ -71,12 +77,31 @@ final class CustomDnsReader {
         return table;
     }
 
-    private List<Corefile.Entry> entries(Map.Entry<String, String> file) {
+    private ServerBlock failing(Name zone) {
+        return new ServerBlock(
+                List.of(zone), List.of(), List.of(), ServerBlock.NO_HOSTS, List.of(plugins.failing(zone)));
+    }
+
+    /** Finds the zones of a malformed file in the unindented lines that open a block. */
+    private static Stream<Name> zonesIn(String text) {
+        return text.lines()
+                .filter(line -> line.matches("[\\w.].*\\{\\s*"))
+                .flatMap(line -> Stream.of(line.split("[\\s,{]+")))
+                .flatMap(word -> {
+                    try {
+                        return Stream.of(zone(word));
+                    } catch (IllegalArgumentException _) {
+                        return Stream.empty();
+                    }
+                });
+    }
+
+    private Optional<List<Corefile.Entry>> entries(Map.Entry<String, String> file) {
         try {
-            return Corefile.parse(file.getValue());
+            return Optional.of(Corefile.parse(file.getValue()));
         } catch (Corefile.Malformed malformed) {
             problems.add(file.getKey() + ", " + malformed.getMessage());
-            return List.of();
+            return Optional.empty();
         }
     }
 
@@ -107,10 +132,25 @@ final class CustomDnsReader {
 
     /** @throws IllegalArgumentException if it is not a valid name */
     static Name name(String text) {
+        if (text.contains("/")) {
+            return reverseZone(text);
+        }
         try {
             return Name.fromString(text, Name.root);
         } catch (TextParseException notAName) {
             throw new IllegalArgumentException("\"" + text + "\" is not a valid DNS name", notAName);
         }
+    }
+
+    private static Name reverseZone(String cidr) {
+        IpNetwork network = IpNetwork.parse(cidr);
+        int bitsPerLabel = network.family().select(8, 4);
+        if (network.prefix() % bitsPerLabel != 0) {
+            throw new IllegalArgumentException(
+                    "the prefix length of %s must be a multiple of %d".formatted(cidr, bitsPerLabel));
+        }
+        return new Name(
+                ReverseMap.fromAddress(InetAddress.ofLiteral(network.addressText())),
+                (network.family().bits() - network.prefix()) / bitsPerLabel);
     }
 }

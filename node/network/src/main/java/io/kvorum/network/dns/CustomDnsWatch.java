@@ -76,7 +76,7 @@ final class CustomDnsWatch implements Supplier<CustomDns>, AutoCloseable {
         custom.problems()
                 .forEach(problem -> LOG.atWarn()
                         .addKeyValue("what", problem)
-                        .log("ignoring an unsupported part of the cluster DNS configuration"));
+                        .log("cannot apply a part of the cluster DNS configuration"));
     }
 
     /** Returns the data of both ConfigMaps. */

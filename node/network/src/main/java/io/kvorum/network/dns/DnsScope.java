@@ -74,7 +74,11 @@ public final class DnsScope {
 
     /** Returns true if the built-in server is the cluster's DNS server now. */
     public boolean isBuiltIn() {
-        return isEnabled || (hasFallbackService() && !hasReadyEndpoints());
+        return isEnabled
+                ? services.find(BuiltInDns.SERVICE)
+                        .filter(BuiltInDns::isForPods)
+                        .isEmpty()
+                : hasFallbackService() && !hasReadyEndpoints();
     }
 
     /** Returns the cluster IPs whose queries the built-in server receives now. */

@@ -27,9 +27,15 @@ final class HostsTable implements CustomNames {
     private final Map<Name, Name> names = new HashMap<>();
     private final long ttlSeconds;
     private final boolean fallsThrough;
+    private final List<Name> zones;
 
     /** @param fallsThrough true if unknown names go to the next source */
     HostsTable(long ttlSeconds, boolean fallsThrough) {
+        this(ttlSeconds, fallsThrough, List.of(Name.root));
+    }
+
+    HostsTable(long ttlSeconds, boolean fallsThrough, List<Name> zones) {
+        this.zones = List.copyOf(zones);
         this.ttlSeconds = ttlSeconds;
         this.fallsThrough = fallsThrough;
     }
@@ -54,6 +60,9 @@ final class HostsTable implements CustomNames {
 
     @Override
     public ZoneAnswer answer(Name name, int type) {
+        if (zones.stream().noneMatch(name::subdomain)) {
+            return new NotOurs();
+        }
         List<InetAddress> known = addresses.get(name);
         if (known != null) {
             List<Record> records = known.stream()

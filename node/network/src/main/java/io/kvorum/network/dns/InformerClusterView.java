@@ -37,6 +37,8 @@ final class InformerClusterView implements ClusterView {
         services.addIndex(BY_ADDRESS, InformerClusterView::addresses);
         slices.addIndex(BY_ADDRESS, InformerClusterView::addresses);
         slices.addIndex(BY_SERVICE, InformerClusterView::serviceName);
+        nodes.addIndex(
+                BY_ADDRESS, node -> NodeClaims.isServer(node) ? NodeClaims.addresses(node, "InternalIP") : List.of());
     }
 
     private static List<String> addresses(Service service) {
@@ -110,6 +112,18 @@ final class InformerClusterView implements ClusterView {
 
     @Override
     public List<String> nodeAddresses(String name) {
-        return NodeClaims.addresses(nodes.find(ObjectKey.ofCluster(name)).orElse(null), "InternalIP");
+        return NodeClaims.addresses(
+                nodes.find(ObjectKey.ofCluster(name))
+                        .filter(node -> !name.contains(".") || NodeClaims.isServer(node))
+                        .orElse(null),
+                "InternalIP");
+    }
+
+    @Override
+    public List<String> serversAt(String address) {
+        return nodes.byIndex(BY_ADDRESS, address).stream()
+                .map(node -> node.getMetadata().getName())
+                .sorted()
+                .toList();
     }
 }

@@ -11,11 +11,26 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
 
 /** Parses the plugins of a Corefile block that affect name resolution. Not thread-safe. */
 final class PluginReader {
     private static final int PORT = 53;
+
+    /** Stands for the host's name servers in a list of servers. */
+    static final InetSocketAddress HOST_SERVERS = InetSocketAddress.createUnresolved("resolv.conf", PORT);
+
+    /** The options of {@code forward} that only tune how its servers are asked. */
+    private static final List<String> FORWARD_TUNING = List.of(
+            "expire",
+            "failfast_all_unhealthy_upstreams",
+            "force_tcp",
+            "health_check",
+            "max_concurrent",
+            "max_fails",
+            "policy",
+            "prefer_udp");
 
     /** Plugins that are always in effect or that change no response. */
     private static final List<String> WITHOUT_EFFECT = List.of(
@@ -50,7 +65,11 @@ final class PluginReader {
         this.forwarders = forwarders;
     }
 
-    /** @param problems receives a message for each ignored plugin */
+    /**
+     * The zones of a plugin that cannot be applied are not forwarded, because another resolver could return other answers.
+     *
+     * @param problems receives a message for each such plugin
+     */
     ServerBlock read(List<Name> zones, List<Corefile.Entry> plugins, List<String> problems) {
         List<NameRewrite> rewrites = new ArrayList<>();
         List<CustomNames> templates = new ArrayList<>();
@@ -63,18 +82,57 @@ final class PluginReader {
                     case "template" -> templates.add(template(plugin, zones));
                     case "hosts" -> tables.add(hosts(plugin, zones));
                     case "file" -> files.addAll(zoneFiles(plugin, zones));
-                    case "rewrite" -> rewrites.add(rewrite(plugin));
+                    case "rewrite" -> {
+                        if (String.join(" ", plugin.arguments()).matches("(stop )?type AAAA A")) {
+                            templates.add(new RecordTemplate(
+                                    Type.AAAA, zones, List.of(Corefile.pattern("")), List.of(), Rcode.NOERROR, true));
+                        } else {
+                            rewrites.add(rewrite(plugin));
+                        }
+                    }
                     case "forward" -> forward(plugin).ifPresent(forwards::add);
                     default -> rejectUnknown(plugin);
                 }
             } catch (IllegalArgumentException unusable) {
                 problems.add(String.join(" ", plugin.words()) + ": " + unusable.getMessage());
+                zonesOf(plugin, zones).forEach(zone -> forwards.addFirst(failing(zone)));
             }
         }
         // CoreDNS's plugin order, regardless of the order in the file.
         List<CustomNames> added =
                 Stream.of(templates, tables, files).flatMap(List::stream).toList();
         return new ServerBlock(zones, rewrites, added, ServerBlock.NO_HOSTS, forwards);
+    }
+
+    ServerBlock.Forwarding failing(Name zone) {
+        return new ServerBlock.Forwarding(zone, List.of(), forwarders.apply(List.of()));
+    }
+
+    /** Returns the zones whose answers a plugin can change. */
+    private static List<Name> zonesOf(Corefile.Entry plugin, List<Name> usual) {
+        List<String> words = plugin.arguments();
+        if (plugin.name().equals("rewrite") && words.contains("ttl")) {
+            return List.of();
+        }
+        Stream<String> named = switch (plugin.name()) {
+            case "forward" -> words.stream().limit(1);
+            case "hosts", "file" -> words.stream().skip(1);
+            case "template" -> words.stream().skip(2);
+            default -> Stream.empty();
+        };
+        try {
+            List<Name> zones = named.map(CustomDnsReader::name).toList();
+            return zones.isEmpty() ? usual : zones;
+        } catch (IllegalArgumentException _) {
+            return usual;
+        }
+    }
+
+    private static boolean fallsThrough(Corefile.Entry entry) {
+        if (!entry.arguments().isEmpty()) {
+            throw new IllegalArgumentException("fallthrough cannot be limited to zones");
+        }
+        return true;
     }
 
     private static void rejectUnknown(Corefile.Entry plugin) {
@@ -100,37 +158,41 @@ final class PluginReader {
                         .toList();
         List<Pattern> patterns = new ArrayList<>();
         List<String> answers = new ArrayList<>();
-        boolean deniesNames = false;
+        int code = Rcode.NOERROR;
         boolean fallsThrough = zones.contains(Name.root); // A mistake must not hide the cluster's own names.
         for (Corefile.Entry entry : plugin.block()) {
             switch (entry.name()) {
                 case "match" -> entry.arguments().forEach(each -> patterns.add(Corefile.pattern(each)));
                 case "answer" -> answers.addAll(entry.arguments());
-                case "upstream" -> {
-                    // The target of a CNAME is always resolved.
+                case "upstream", "authority" -> {
+                    // The target of a CNAME is always resolved, and a negative response always has an SOA record.
                 }
-                case "rcode" -> deniesNames = entry.arguments().contains("NXDOMAIN");
-                case "fallthrough" -> fallsThrough = true;
+                case "rcode" -> code = Rcode.value(String.join(" ", entry.arguments()));
+                case "fallthrough" -> fallsThrough = fallsThrough(entry);
                 default ->
                     throw new IllegalArgumentException("only match, answer, rcode and fallthrough are supported");
             }
         }
+        if (code < 0) {
+            throw new IllegalArgumentException("unknown rcode");
+        }
         if (patterns.isEmpty()) {
             patterns.add(Corefile.pattern(""));
         }
-        return new RecordTemplate(type, zones, patterns, answers, deniesNames, fallsThrough);
+        return new RecordTemplate(type, zones, patterns, answers, code, fallsThrough);
     }
 
     private HostsTable hosts(Corefile.Entry plugin, List<Name> zones) {
         long ttlSeconds = HostsTable.USUAL_TTL_SECONDS;
         boolean fallsThrough = zones.contains(Name.root);
         List<Corefile.Entry> lines = new ArrayList<>();
-        if (!plugin.arguments().isEmpty()) {
+        // The file of CoreDNS's pod has no names of interest.
+        if (!plugin.arguments().isEmpty() && !plugin.arguments().getFirst().equals("/etc/hosts")) {
             lines.addAll(Corefile.parse(text(plugin.arguments().getFirst())));
         }
         for (Corefile.Entry entry : plugin.block()) {
             switch (entry.name()) {
-                case "fallthrough" -> fallsThrough = true;
+                case "fallthrough" -> fallsThrough = fallsThrough(entry);
                 case "ttl" -> ttlSeconds = Long.parseLong(String.join(" ", entry.arguments()));
                 case "no_reverse", "reload" -> {
                     // The ConfigMap is always reloaded when it changes.
@@ -138,7 +200,7 @@ final class PluginReader {
                 default -> lines.add(entry);
             }
         }
-        var table = new HostsTable(ttlSeconds, fallsThrough);
+        var table = new HostsTable(ttlSeconds, fallsThrough, zonesOf(plugin, List.of(Name.root)));
         lines.forEach(line -> table.add(line.words()));
         return table;
     }
@@ -188,14 +250,22 @@ final class PluginReader {
         }
         List<InetSocketAddress> servers = new ArrayList<>();
         for (String word : words.subList(1, words.size())) {
-            if (word.startsWith("/")) {
-                return Optional.empty();
+            InetSocketAddress server = word.equals("/etc/resolv.conf") ? HOST_SERVERS : server(word);
+            boolean isLocal = !server.isUnresolved()
+                    && (ourselves.test(server.getAddress())
+                            || server.getAddress().isLoopbackAddress());
+            if (isLocal && server.getPort() != PORT) {
+                throw new IllegalArgumentException("cluster DNS listens only on port 53");
             }
-            InetSocketAddress server = server(word);
-            if (ourselves.test(server.getAddress()) || server.getAddress().isLoopbackAddress()) {
-                return Optional.empty();
+            servers.add(isLocal ? HOST_SERVERS : server);
+        }
+        for (Corefile.Entry option : plugin.block()) {
+            if (!option.name().equals("except") && !FORWARD_TUNING.contains(option.name())) {
+                throw new IllegalArgumentException("the option " + option.name() + " is not supported");
             }
-            servers.add(server);
+        }
+        if (servers.stream().allMatch(HOST_SERVERS::equals)) {
+            return Optional.empty();
         }
         List<Name> exceptions = plugin.block().stream()
                 .filter(entry -> entry.name().equals("except"))

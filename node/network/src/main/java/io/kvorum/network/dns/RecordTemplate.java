@@ -16,6 +16,7 @@ import java.util.Optional;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.Master;
 import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
@@ -24,16 +25,11 @@ import org.xbill.DNS.Type;
  *
  * @param type the query type that it matches; {@link Type#ANY} for all
  * @param answers zone file lines, with placeholders such as {@code {{ .Name }}}
- * @param deniesNames true if it responds with NXDOMAIN
+ * @param code the response code
  * @param fallsThrough true if names that match no pattern go to the next plugin
  */
 record RecordTemplate(
-        int type,
-        List<Name> zones,
-        List<Pattern> patterns,
-        List<String> answers,
-        boolean deniesNames,
-        boolean fallsThrough)
+        int type, List<Name> zones, List<Pattern> patterns, List<String> answers, int code, boolean fallsThrough)
         implements CustomNames {
     private static final java.util.regex.Pattern EXPRESSION = java.util.regex.Pattern.compile(
             "\\{\\{\\s*(\\.Name|\\.Zone|\\.Type|\\.Class|\\.Group\\.\\w+|index \\.Match \\d+)\\s*}}");
@@ -62,7 +58,11 @@ record RecordTemplate(
         for (Pattern pattern : patterns) {
             Matcher match = pattern.matcher(text);
             if (match.find()) {
-                return deniesNames ? new NoName() : records(name, zone.get(), asked, match);
+                return switch (code) {
+                    case Rcode.NOERROR -> records(name, zone.get(), asked, match);
+                    case Rcode.NXDOMAIN -> new NoName();
+                    default -> new ZoneAnswer.Rejected(code);
+                };
             }
         }
         return fallsThrough ? new NotOurs() : new NoName();

@@ -145,6 +145,7 @@ final class Responder {
                         .orElseGet(() -> reply(query, Rcode.SERVFAIL));
             case NoName _ -> denied(query, Rcode.NXDOMAIN, question.getName());
             case NoData _ -> denied(query, Rcode.NOERROR, question.getName());
+            case ZoneAnswer.Rejected rejected -> reply(query, rejected.code());
             case Alias alias -> followed(query, alias.target(), transport);
             case Found found -> found(query, found);
         };
@@ -200,6 +201,8 @@ final class Responder {
                 addForeign(query, target, reply, transport, block.forwarder(target, forwarder));
             } else if (next instanceof NoName) {
                 reply.getHeader().setRcode(Rcode.NXDOMAIN);
+            } else if (next instanceof ZoneAnswer.Rejected rejected) {
+                reply.getHeader().setRcode(rejected.code() & 0xf);
             }
             break;
         }

@@ -2,6 +2,7 @@ package io.kvorum.network.dns;
 
 import io.kvorum.model.IpNetwork;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -23,6 +24,7 @@ final class ResponderFactory {
     private final RandomGenerator random = new SecureRandom();
     private final Predicate<InetAddress> ourselves;
     private final Forwarder forwarder;
+    private final ResolvConf resolvConf;
 
     ResponderFactory(DnsConfig config, InstantSource clock) {
         this.config = config;
@@ -32,8 +34,8 @@ final class ResponderFactory {
                         config.families().stream().map(DnsConfig::localAddress))
                 .map(InetAddress::ofLiteral)
                 .toList()::contains;
-        this.forwarder = new Forwarder(
-                new ResolvConf(config.resolvConf(), ourselves, clock)::servers, UPSTREAM_TIMEOUT, clock, random);
+        this.resolvConf = new ResolvConf(config.resolvConf(), ourselves, clock);
+        this.forwarder = new Forwarder(resolvConf::servers, UPSTREAM_TIMEOUT, clock, random);
     }
 
     /** Returns the forwarder to the host's name servers. */
@@ -43,8 +45,17 @@ final class ResponderFactory {
 
     CustomDns readCustom(SortedMap<String, String> files) {
         return new CustomDnsReader(
-                        files, ourselves, upstreams -> new Forwarder(() -> upstreams, UPSTREAM_TIMEOUT, clock, random))
+                        files,
+                        ourselves,
+                        upstreams -> new Forwarder(() -> withHostServers(upstreams), UPSTREAM_TIMEOUT, clock, random))
                 .read();
+    }
+
+    private List<InetSocketAddress> withHostServers(List<InetSocketAddress> servers) {
+        return servers.stream()
+                .flatMap(server ->
+                        server.equals(PluginReader.HOST_SERVERS) ? resolvConf.servers().stream() : Stream.of(server))
+                .toList();
     }
 
     Responder create(ClusterView cluster, Supplier<CustomDns> custom) {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class SavedClusterView implements ClusterView {
     private static final String NAMESPACES = "namespaces";
     private static final String NODE = "node";
+    private static final String SERVERS = "servers";
     private static final String SERVICE = "service";
     private static final String PORT = "port";
     private static final String ENDPOINT = "endpoint";
@@ -29,6 +30,7 @@ final class SavedClusterView implements ClusterView {
 
     private final Set<String> namespaces;
     private final Map<String, List<String>> nodes = new HashMap<>();
+    private final Map<String, List<String>> servers = new HashMap<>();
     private final Map<String, Service> services = new HashMap<>();
     private final Map<String, Service> servicesByAddress = new HashMap<>();
     private final Map<String, List<EndpointSlice>> slices = new HashMap<>();
@@ -36,6 +38,7 @@ final class SavedClusterView implements ClusterView {
 
     SavedClusterView(StandbyState state) {
         namespaces = Set.copyOf(state.first(NAMESPACES));
+        state.all(SERVERS).forEach(row -> servers.put(row.getFirst(), row.subList(1, row.size())));
         state.all(NODE).forEach(row -> nodes.put(row.getFirst(), row.subList(1, row.size())));
         state.all(SERVICE).forEach(this::addService);
         state.all(PORT).forEach(this::addPort);
@@ -48,6 +51,12 @@ final class SavedClusterView implements ClusterView {
     static void save(ClusterView view, Content content, StandbyState state) {
         state.add(NAMESPACES, content.namespaces());
         for (String node : content.nodes()) {
+            for (String address : view.nodeAddresses(node)) {
+                state.add(
+                        SERVERS,
+                        Stream.concat(Stream.of(address), view.serversAt(address).stream())
+                                .toList());
+            }
             state.add(
                     NODE,
                     Stream.concat(Stream.of(node), view.nodeAddresses(node).stream())
@@ -160,6 +169,11 @@ final class SavedClusterView implements ClusterView {
     @Override
     public boolean hasNamespace(String name) {
         return namespaces.contains(name);
+    }
+
+    @Override
+    public List<String> serversAt(String address) {
+        return servers.getOrDefault(address, List.of());
     }
 
     @Override

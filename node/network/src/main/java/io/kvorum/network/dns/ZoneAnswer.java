@@ -23,6 +23,9 @@ sealed interface ZoneAnswer {
     /** The name does not exist. */
     record NoName() implements ZoneAnswer {}
 
+    /** The query gets an error, such as REFUSED. */
+    record Rejected(int code) implements ZoneAnswer {}
+
     /** The name is outside the zone. */
     record NotOurs() implements ZoneAnswer {}
 }

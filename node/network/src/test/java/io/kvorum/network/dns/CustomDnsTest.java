@@ -54,8 +54,9 @@ class CustomDnsTest {
 
     /** Forwards to the branch's server, regardless of the configured addresses. */
     private Forwarder forwarder(List<InetSocketAddress> servers) {
-        assertThat(servers).isNotEmpty();
-        return forwarderTo(branch);
+        return servers.isEmpty()
+                ? new Forwarder(List::of, Duration.ZERO, InstantSource.system(), new Random(7))
+                : forwarderTo(branch);
     }
 
     private static Forwarder forwarderTo(FakeUpstreamServer server) {
@@ -284,6 +285,46 @@ class CustomDnsTest {
         assertThat(ask("docs.shop.svc.cluster.local", Type.A).getSection(Section.ANSWER))
                 .extracting(Record::rdataToString)
                 .containsExactly("docs.example.org.", "10.20.30.42");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a.override, 'forward corp.example tls://10.0.0.1'",
+        "a.override, 'forward corp.example 127.0.0.1:5301'",
+        "a.override, 'forward corp.example 10.0.0.1 {\n next NXDOMAIN\n}'",
+        "a.server,   'corp.example {\n  grpc . 10.0.0.1\n}'",
+        "a.server,   'corp.example {\n  forward . 10.0.0.1\n'",
+    })
+    void aZoneThatCannotBeAppliedFailsWithoutAskingAnotherServer(String file, String text) throws IOException {
+        configure(file, text);
+
+        assertThat(ask("git.corp.example", Type.A).getRcode()).isEqualTo(Rcode.SERVFAIL);
+        assertThat(outside.questions() + branch.questions()).isZero();
+        assertThat(custom.problems()).hasSize(1);
+        assertThat(addresses("www.example.org")).containsExactly(FakeUpstreamServer.ANSWER);
+        assertThat(addresses("web.shop.svc.cluster.local")).containsExactly("10.43.0.7");
+    }
+
+    @Test
+    void commonVariantsOfTheSupportedPluginsApply() throws IOException {
+        configure(Map.of("a.server", "10.20.0.0/16 {\n forward . 10.0.0.1 /etc/resolv.conf\n}", "a.override", """
+                hosts /etc/hosts home.example {
+                  10.20.30.40 nas.home.example www.example.org
+                }
+                rewrite stop type AAAA A
+                template IN A ads.example {
+                  rcode REFUSED
+                }
+                """));
+
+        assertThat(custom.problems()).isEmpty();
+        assertThat(addresses("nas.home.example")).containsExactly("10.20.30.40");
+        assertThat(ask("x.ads.example", Type.A).getRcode()).isEqualTo(Rcode.REFUSED);
+        assertThat(ask("www.example.org", Type.AAAA).getSection(Section.ANSWER)).isEmpty();
+        assertThat(outside.questions()).isZero();
+        assertThat(addresses("www.example.org")).containsExactly(FakeUpstreamServer.ANSWER);
+        ask("1.1.20.10.in-addr.arpa", Type.PTR);
+        assertThat(branch.questions()).isOne();
     }
 
     @Test

@@ -124,6 +124,11 @@ final class FakeClusterView implements ClusterView {
     }
 
     @Override
+    public List<String> serversAt(String address) {
+        return List.of();
+    }
+
+    @Override
     public List<String> nodeAddresses(String name) {
         return name.equals("h1") ? List.of("192.0.2.11") : List.of();
     }
