@@ -12,8 +12,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Builds the Deployment or DaemonSet that runs Traefik. Single-use. */
 final class Workload {
-    /** dist/images/build gives the bundled image this name. */
-    static final String IMAGE = "docker.io/library/traefik:3.7.1";
+    /** dist/images/build gives the bundled stand-in this name. */
+    static final String IMAGE = "docker.io/library/traefik:3.7.9";
 
     static final String FILE_PROVIDER = "traefik-file-provider";
     /** A path that an IngressRoute serves, so it responds only after Traefik has read its custom resources. */

@@ -12,6 +12,7 @@ import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.config.ShutdownSettings;
 import io.kvorum.kubelet.devices.DeviceManager;
 import io.kvorum.kubelet.eviction.PressureGauge;
+import io.kvorum.kubelet.image.ImageAdvisories;
 import io.kvorum.kubelet.linux.HostInfo;
 import io.kvorum.kubelet.server.HealthEndpoint;
 import io.kvorum.kubelet.server.KubeletEndpoint;
@@ -120,6 +121,9 @@ public final class Kubelet implements AutoCloseable {
 
     public void addChecksTo(NodeMonitor monitor) {
         network.checks().addTo(monitor);
+        monitor.measure(
+                NodeMonitor.Schedule.every(Duration.ofMinutes(1)),
+                () -> ImageAdvisories.of(context.runtime().cri()));
     }
 
     /** Returns true while one of this node's pods is not ready, whatever its stored status says. */

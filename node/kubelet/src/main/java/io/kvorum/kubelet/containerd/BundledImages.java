@@ -26,6 +26,10 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class BundledImages {
     private static final List<String> STAND_INS = List.of("busybox.tar", "nginx.tar");
+
+    /** Is older than the image that it stands for, and is imported on demand. */
+    private static final String TRAEFIK = "traefik.tar";
+
     private static final List<String> COMPONENTS = List.of("pause.tar", "k3s.tar");
     /** The third entry of every archive that Kvorum's build creates. */
     private static final String BUILD_MARKER = "mkimage-layers";
@@ -73,25 +77,37 @@ final class BundledImages {
 
     /** Returns the name of the stand-in for an image, given its full name. */
     Optional<String> standInFor(String image) {
-        return atStartup().stream()
-                .flatMap(archive ->
-                        standInName(archive).filter(_ -> namesIn(archive).contains(image)).stream())
-                .findFirst();
+        return (image.contains("traefik") ? importable() : atStartup())
+                .stream()
+                        .flatMap(archive -> standInName(archive)
+                                .filter(_ -> namesIn(archive).contains(image))
+                                .stream())
+                        .findFirst();
+    }
+
+    /** The startup archives and the stand-ins. */
+    List<Path> importable() {
+        return Stream.concat(
+                        atStartup().stream(),
+                        Stream.of(onDemand().resolve(TRAEFIK))
+                                .filter(archive -> standInName(archive).isPresent()))
+                .toList();
     }
 
     /** Returns the name of the stand-in with this archive's file name. Its registry cannot exist, so no pull can replace it. */
     static Optional<String> standInName(Path archive) {
         return Optional.of(archive.getFileName().toString())
-                .filter(STAND_INS::contains)
+                .filter(file -> STAND_INS.contains(file) || (file.equals(TRAEFIK) && isOwnBuild(archive)))
                 .map(file -> "stand-in.invalid/" + file.replace(".tar", ":bundled"));
     }
 
     /** Returns true if the file is one of the startup archives of any release. */
     static boolean isCopy(Path archive) {
         String file = archive.getFileName().toString();
-        if (!STAND_INS.contains(file) && !COMPONENTS.contains(file)) {
-            return false;
-        }
+        return (STAND_INS.contains(file) || COMPONENTS.contains(file)) && isOwnBuild(archive);
+    }
+
+    private static boolean isOwnBuild(Path archive) {
         try (InputStream in = Files.newInputStream(archive)) {
             return new String(in.readNBytes(MARKER_SEARCH_BYTES), StandardCharsets.ISO_8859_1).contains(BUILD_MARKER);
         } catch (IOException vanished) {

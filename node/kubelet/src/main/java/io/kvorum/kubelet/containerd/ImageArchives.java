@@ -133,7 +133,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
         String name = ImageArchive.fullName(image);
         String anyTag = TAG.matcher(name).replaceFirst(ANY);
         for (Path archive : archives(bundled.onDemand())) {
-            Set<String> names = bundled.namesIn(archive);
+            Set<String> names = bundled.importedNames(archive);
             if (names.contains(name)) {
                 Properties imported = readNotes();
                 return !contentOf(supplied(imported), imported).contains(name)
@@ -155,7 +155,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
     public boolean bringBack(String image) {
         String name = ImageArchive.fullName(image);
         Properties imported = readNotes();
-        return sources(imported).stream()
+        return Stream.concat(supplied(imported).stream(), bundled.importable().stream())
                 .filter(archive -> (isBundled(archive)
                                 ? bundled.importedNames(archive)
                                 : contentOf(List.of(archive), imported))
