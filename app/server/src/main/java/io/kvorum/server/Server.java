@@ -47,6 +47,7 @@ import io.kvorum.server.host.HostRecord;
 import io.kvorum.server.host.NodeInstance;
 import io.kvorum.server.host.ServerPorts;
 import io.kvorum.server.node.ControlPlaneAddresses;
+import io.kvorum.server.node.EffectiveArguments;
 import io.kvorum.server.node.KubeletStartup;
 import io.kvorum.server.packaged.PackagedComponents;
 import io.kvorum.server.site.NodeContext;
@@ -210,6 +211,7 @@ final class Server implements AutoCloseable {
             ClusterMembership membership = openStore(files);
             Serving serving = startApi(plane, files, membership);
             logProgress("the API server is listening");
+            EffectiveArguments.logControlPlane(config);
             awaitAddress.run();
             confirmHost();
             startApiClients(plane, files.certificates(), serving, node);
@@ -217,6 +219,7 @@ final class Server implements AutoCloseable {
         // Closed first, so that leadership moves before the other components stop.
         parts.started("lead", store::handOverLeadership);
         logProgress("the server is ready");
+        EffectiveArguments.logServerReady();
     }
 
     private NodeRollouts rollouts() {

@@ -27,7 +27,7 @@ public final class EtcdMemberManager implements StoreMembers {
     /** A member is considered down after this many failed calls. */
     private static final int CALLS = 3;
 
-    private static final int UNUSED_PORT = 9;
+    private static final int DISCARD_SERVICE = 9;
 
     private final Members members;
     private final long clusterId;
@@ -157,7 +157,8 @@ public final class EtcdMemberManager implements StoreMembers {
         if (members.responds(member.id())) {
             throw new JoinRejected("member %s has not published its new address yet".formatted(member.id()), false);
         }
-        members.update(member.id(), List.of("https://%s:%d".formatted(ClusterMembership.host(member), UNUSED_PORT)));
+        members.update(
+                member.id(), List.of("https://%s:%d".formatted(ClusterMembership.host(member), DISCARD_SERVICE)));
     }
 
     /** Returns the node name in a member's name, which is the node name followed by 8 hex digits. */

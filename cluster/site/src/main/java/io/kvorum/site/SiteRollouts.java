@@ -171,7 +171,8 @@ public final class SiteRollouts implements ServerComponent {
                                         List.of("GET", "POST", "DELETE"),
                                         Route.Access.ADMINISTRATORS,
                                         this::serveCommand),
-                                new Route(NODE_PATH, List.of("POST"), Route.Access.NODES, this::serveNode)))
+                                new Route(
+                                        SiteRollouts.NODE_PATH, List.of("POST"), Route.Access.NODES, this::serveNode)))
                 .toList();
     }
 

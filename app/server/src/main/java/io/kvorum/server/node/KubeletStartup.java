@@ -245,6 +245,8 @@ public final class KubeletStartup {
         KubeletSettings arguments = kubeletSettings(node, paths);
         ReloadableKeyManager serving = KubeletServingCertificate.select(
                 arguments, node.name(), paths, setup.keys().serving());
+        var limits = KubeletConfig.Limits.of(arguments, setup.failOver().leaseRenewal());
+        EffectiveArguments.logKubelet(limits, setup.dataDir().resolve("agent"));
         return new KubeletConfig(
                 new KubeletConfig.Identity(
                         node.name(),
@@ -262,7 +264,7 @@ public final class KubeletStartup {
                 paths,
                 setup.network().withProxy(ProxyArguments.read(node.proxyArguments(), node.addresses())),
                 new KubeletConfig.Images(node.pauseImage(), PULL_LIMIT),
-                KubeletConfig.Limits.of(arguments, setup.failOver().leaseRenewal()),
+                limits,
                 listener(node, serving, setup.listener().callers()),
                 new KubeletConfig.Monitoring(
                         ProxyMetricsAddress.of(node.proxyArguments()),

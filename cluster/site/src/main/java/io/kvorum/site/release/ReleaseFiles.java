@@ -58,7 +58,7 @@ public record ReleaseFiles(Path directory) {
     }
 
     public Route route() {
-        return Route.of(PATH, List.of("GET"), Route.Access.JOINING, exchange -> {
+        return Route.of(ReleaseFiles.PATH, List.of("GET"), Route.Access.JOINING, exchange -> {
             String checksum = exchange.query().first("sha256").orElse("");
             String offset = exchange.query().first("offset").orElse("0");
             if (!checksum.matches("[0-9a-f]{64}") || !offset.matches("\\d{1,12}") || !Files.exists(file(checksum))) {

@@ -198,7 +198,9 @@ public final class KubeletEndpoint implements Endpoint {
             case "" -> Optional.of(agentMetrics.text(operationMetrics, componentMetrics, health.tasks()));
             case "probes" -> Optional.of(agentMetrics.probes());
             case "resource" -> Optional.of(metrics.text());
-            case "cadvisor" -> Optional.of(containerMetrics.text());
+            case "slis" ->
+                Optional.of(ComponentMetrics.indicators(health.tasks().broken().isEmpty()));
+            case "cadvisor" -> Optional.of(containerMetrics.text(clock.instant()));
             default -> Optional.empty();
         };
         if (text.isPresent()) {
@@ -240,7 +242,11 @@ public final class KubeletEndpoint implements Endpoint {
 
     private String podList() {
         return client.getKubernetesSerialization()
-                .asJson(new PodListBuilder().withItems(pods.get()).build());
+                .asJson(new PodListBuilder()
+                        .withNewMetadata()
+                        .endMetadata()
+                        .withItems(pods.get())
+                        .build());
     }
 
     private static void text(Exchange exchange, int status, @org.jspecify.annotations.Nullable String text)

@@ -7,6 +7,7 @@ import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.OneServer;
 import io.kvorum.e2e.fixture.Shell;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -119,13 +120,15 @@ class ForeignClientsTest {
                         "node_memory_working_set_bytes ");
         assertThat(answer(token, "/metrics/cadvisor"))
                 .contains(
-                        "container_network_receive_bytes_total{interface=\"eth0\"," + pod,
+                        "container_network_receive_bytes_total{id=\"/kubepods",
+                        "container_last_seen{container=\"web\"",
                         "container_cpu_cfs_periods_total{container=\"web\"",
                         "container_fs_limit_bytes{device=",
                         "container_memory_working_set_bytes{id=\"/\"}");
         assertThat(answer(token, "/stats/summary"))
                 .containsPattern(
                         "\"podRef\":\\{\"name\":\"scraped\".*\"usageNanoCores\":\\d+.*\"network\":\\{.*\"name\":\"eth0\",\"rxBytes\"");
+        assertThat(answer(token, "/metrics/slis")).contains("kubernetes_healthcheck{");
         assertThat(answer(token, "/metrics/probes"))
                 .containsPattern("prober_probe_total\\{container=\"web\"," + pod
                         + ",pod_uid=\".*\",probe_type=\"Readiness\",result=\"successful\"} [1-9]");
@@ -133,6 +136,32 @@ class ForeignClientsTest {
                 .contains("kubelet_runtime_operations_total{operation_type=\"run_podsandbox\"}");
         assertThat(answer(token, "/pods")).isEqualTo("Forbidden");
         assertThat(answer("made-up", "/metrics")).isEqualTo("Unauthorized");
+    }
+
+    @Test
+    void builtInWritersKeepWhatAnotherProgramWrote() throws Exception {
+        new ForeignWriter(server).raceAndCheck();
+    }
+
+    @Test
+    void anAuditorFindsTheEffectiveSettings() {
+        assertThat(server.log())
+                .containsPattern("Running kube-apiserver .*--anonymous-auth=false .*--authorization-mode=Node,RBAC ")
+                .containsPattern("Running kubelet .*--read-only-port=0 ")
+                .contains("k3s is up and running");
+    }
+
+    @Test
+    void anExportedManifestIsDeployed() throws IOException {
+        Files.writeString(lab.path("h1", "/var/lib/rancher/k3s/server/manifests/exported.yaml"), """
+                apiVersion: v1
+                kind: ConfigMap
+                metadata: {name: exported, namespace: default, uid: 11111111-2222-4333-8444-555555555555, resourceVersion: "7"}
+                """);
+
+        server.kubectl("wait", "--for=create", "configmap/exported", "--timeout=60s");
+        assertThat(server.kubectl("get", "--raw", "/api/v1/namespaces/default/configmaps/exported"))
+                .endsWith("}\n");
     }
 
     /** Like most scrapers, does not verify the kubelet's certificate. */

@@ -36,6 +36,7 @@ final class CgroupReadings {
         } else {
             ofSeparate(path, found);
         }
+        Optional.ofNullable(found.get("container_processes")).ifPresent(tasks -> found.put("container_threads", tasks));
         return found;
     }
 

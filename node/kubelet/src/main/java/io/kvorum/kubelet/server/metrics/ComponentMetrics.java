@@ -20,6 +20,16 @@ public final class ComponentMetrics {
         this.client = client;
     }
 
+    /** Returns the body of {@code /metrics/slis}. */
+    public static String indicators(boolean isHealthy) {
+        return new MetricsText()
+                .add(
+                        "kubernetes_healthcheck",
+                        new TreeMap<>(Map.of("name", "syncloop", "type", "healthz")),
+                        isHealthy ? 1 : 0)
+                .toString();
+    }
+
     void addTo(MetricsText text) {
         text.add("kubernetes_build_info", new TreeMap<>(Map.of("git_version", version)), 1);
         RestClientMetrics.of(client).ifPresent(metrics -> requests(text, metrics));

@@ -12,6 +12,7 @@ import io.kvorum.kubelet.pod.runtime.PodLabels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,7 +40,7 @@ public final class ContainerMetrics {
         this.pods = pods;
     }
 
-    public String text() {
+    public String text(Instant now) {
         MetricsText text = new MetricsText();
         machine(text);
         ContainerCgroups places = new ContainerCgroups(cgroups, driver, pods.get());
@@ -64,10 +65,20 @@ public final class ContainerMetrics {
                 ofDisk.put("device", devices.getOrDefault(disk.device(), disk.device()));
                 disk.values().forEach((name, value) -> text.add(name, ofDisk, value));
             }
+            text.add("container_last_seen", labels, now.getEpochSecond());
             text.add("container_start_time_seconds", labels, container.getCreatedAt() / 1e9);
             text.add("container_fs_usage_bytes", labels, written.getOrDefault(container.getId(), 0L));
             if (networks.add(ref.get().uid())) {
-                network(places.network(ref.get(), cgroup), ref.get(), text);
+                SortedMap<String, String> ofPod = ofPod(ref.get());
+                String podCgroup = cgroup.substring(0, Math.max(1, cgroup.lastIndexOf('/')));
+                ofPod.put("id", podCgroup);
+                if (!podCgroup.equals("/")) {
+                    cgroups.of(podCgroup).forEach((name, value) -> text.add(name, ofPod, value));
+                }
+                // Upstream attributes the network to the sandbox, which has an image and a name, but no container
+                // label.
+                ofPod.putAll(Map.of("image", "pause", "name", container.getPodSandboxId()));
+                network(places.network(ref.get(), cgroup), ofPod, text);
             }
         }
         return text.toString();
@@ -110,9 +121,9 @@ public final class ContainerMetrics {
         return new TreeMap<>(Map.of("namespace", ref.namespace(), "pod", ref.name()));
     }
 
-    private static void network(List<NetworkReadings> interfaces, PodRef ref, MetricsText text) {
+    private static void network(List<NetworkReadings> interfaces, SortedMap<String, String> sandbox, MetricsText text) {
         for (NetworkReadings each : interfaces) {
-            SortedMap<String, String> labels = ofPod(ref);
+            SortedMap<String, String> labels = new TreeMap<>(sandbox);
             labels.put("interface", each.device());
             each.values().forEach((name, value) -> text.add(name, labels, value));
         }

@@ -117,6 +117,7 @@ final class MetricCatalog {
                 gauge("node_memory_working_set_bytes", "Memory in use on the node."),
                 counter("pod_cpu_usage_seconds_total", "CPU time of a pod's containers."),
                 gauge("pod_memory_working_set_bytes", "Working set of a pod's containers."),
+                gauge("kubernetes_healthcheck", "Whether the health check passed at the time of this scrape."),
                 gauge(
                         "resource_scrape_error",
                         "Always 0: if the runtime does not respond, the request fails instead."));
@@ -125,6 +126,8 @@ final class MetricCatalog {
     private static List<Family> containers() {
         return List.of(
                 gauge("container_start_time_seconds", "Unix time at which the container was created."),
+                gauge("container_threads", "Threads in the container."),
+                gauge("container_last_seen", "Unix time of this scrape."),
                 gauge("container_processes", "Processes and threads in the container."),
                 counter("container_cpu_usage_seconds_total", "CPU time used."),
                 counter("container_cpu_user_seconds_total", "CPU time used in user mode."),

@@ -14,6 +14,8 @@ import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.HostInfo;
 import io.kvorum.kubelet.pod.runtime.PodLabels;
+import io.kvorum.model.linux.FileSystemUsage;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -83,6 +86,18 @@ public final class StatsSummary {
                 entry.put("name", container.getMetadata().getName()).put("startTime", start.toString());
                 use(entry, cgroup, start, now);
                 disk(entry.putObject("rootfs"), written.get(container.getId()), now);
+                logs(entry.putObject("logs"), ref.get(), container, now);
+                ObjectNode storage = pod.withObjectProperty("ephemeral-storage");
+                long bytes = storage.path("usedBytes").asLong(0)
+                        + entry.at("/rootfs/usedBytes").asLong()
+                        + entry.at("/logs/usedBytes").asLong();
+                long files = storage.path("inodesUsed").asLong(0)
+                        + entry.at("/rootfs/inodesUsed").asLong()
+                        + entry.at("/logs/inodesUsed").asLong();
+                storage.setAll(entry.withObjectProperty("logs")
+                        .deepCopy()
+                        .put("usedBytes", bytes)
+                        .put("inodesUsed", files));
             }
         }
         processors.keep(measured);
@@ -190,6 +205,27 @@ public final class StatsSummary {
                 .put("availableBytes", available)
                 .put("capacityBytes", capacity)
                 .put("usedBytes", capacity - available);
+        FileSystemUsage.of(directory)
+                .ifPresent(usage -> target.put("inodes", usage.totalInodes())
+                        .put("inodesFree", usage.freeInodes())
+                        .put("inodesUsed", usage.totalInodes() - usage.freeInodes()));
+    }
+
+    private void logs(ObjectNode target, PodRef pod, Container container, Instant now) {
+        fileSystem(target, paths.podLogs(), now);
+        File[] files = paths.podLogs()
+                .resolve(
+                        String.join("_", pod.namespace(), pod.name(), pod.uid()),
+                        container.getMetadata().getName())
+                .toFile()
+                .listFiles();
+        target.put(
+                "usedBytes",
+                Stream.ofNullable(files)
+                        .flatMap(Stream::of)
+                        .mapToLong(File::length)
+                        .sum());
+        target.put("inodesUsed", files == null ? 0 : files.length);
     }
 
     private void disk(ObjectNode target, @Nullable FilesystemUsage written, Instant now) {
