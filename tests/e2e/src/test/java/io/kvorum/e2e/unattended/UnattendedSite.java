@@ -5,6 +5,7 @@ import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
 import io.kvorum.e2e.fixture.SystemdHosts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -63,6 +64,22 @@ final class UnattendedSite {
                         releases.url(),
                         hosts.releases()));
         lab.powerOff(host);
+    }
+
+    /** Makes a host that is no server of the site a blank one again. */
+    void erase(String host, ReleaseServer releases) {
+        if (!lab.isOn(host)) {
+            lab.powerOn(host);
+        }
+        attempt(
+                        host,
+                        "systemctl stop k3s; k3s-uninstall.sh; rm -rf /etc/rancher /var/lib/rancher/*; sed -i /usb/d /etc/fstab")
+                .expectSuccess();
+        try {
+            prepare(host, releases);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     String run(String command) {

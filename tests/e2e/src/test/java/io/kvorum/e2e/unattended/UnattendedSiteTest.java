@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class UnattendedSiteTest {
     private static final long SEED = Long.getLong("unattended.seed", 1);
     private static final int POWER_CUTS = Integer.getInteger("unattended.cuts", 2);
+    private static final Duration SOAK = Duration.ofMinutes(Integer.getInteger("unattended.minutes", 0));
 
     /** Selects the steps that follow the formation. */
     private static final Pattern ONLY = Pattern.compile(System.getProperty("unattended.only", ""));
@@ -44,6 +46,7 @@ final class UnattendedSiteTest {
     private static UnattendedSite site;
     private static ReleaseServer releases;
     private static Receiver receiver;
+    private static int powerCuts;
 
     @BeforeAll
     static void prepareHosts() throws IOException {
@@ -201,33 +204,36 @@ final class UnattendedSiteTest {
     @Test
     @Order(7)
     void afterAPowerCutAllNodesEndOnOneRelease() {
-        for (int cut = 1; cut <= POWER_CUTS; cut++) {
-            String version = releases.publishVariant("");
-            site.run("k3s upgrade --no-wait --version " + version);
-            Duration moment = Duration.ofMillis(random.nextInt(90_000));
-            List<String> off = random.nextBoolean() ? site.servers : List.of(site.servers.get(random.nextInt(3)));
-            LockSupport.parkNanos(moment.toNanos());
-            hosts.patiently(
-                    "h1",
-                    "kubectl create configmap cut-%d --dry-run=client -o yaml | kubectl apply -f - || { sleep 15; kubectl create configmap cut-%1$d; }"
-                            .formatted(cut));
-            off.forEach(site.lab::powerOff);
-            off.forEach(site.lab::powerOn);
+        IntStream.range(0, POWER_CUTS).forEach(_ -> cutPowerDuringAnUpgrade());
+    }
 
-            site.await("h1", "k3s upgrade --status | grep -E 'is complete|run as before'", version);
-            Shell.Outcome result = site.attempt("h1", "k3s upgrade --status");
-            System.out.printf(
-                    "   power cut of %s after %d s: %s%n",
-                    off, moment.toSeconds(), result.out().lines().toList().getLast());
-            if (result.exitCode() != 0) {
-                awaitNotification(version);
-                site.run("k3s status --acknowledge UpgradeFailed/" + version);
-            }
-            site.awaitHealthy();
-            assertThat(site.releases()).hasSize(1);
-            assertThat(site.releases().contains(ReleaseServer.hashOf(version))).isEqualTo(result.exitCode() == 0);
-            site.run("kubectl get configmap cut-" + cut);
+    private static void cutPowerDuringAnUpgrade() {
+        int cut = ++powerCuts;
+        String version = releases.publishVariant("");
+        site.run("k3s upgrade --no-wait --version " + version);
+        Duration moment = Duration.ofMillis(random.nextInt(90_000));
+        List<String> off = random.nextBoolean() ? site.servers : List.of(site.servers.get(random.nextInt(3)));
+        LockSupport.parkNanos(moment.toNanos());
+        hosts.patiently(
+                "h1",
+                "kubectl create configmap cut-%d --dry-run=client -o yaml | kubectl apply -f - || { sleep 15; kubectl create configmap cut-%1$d; }"
+                        .formatted(cut));
+        off.forEach(site.lab::powerOff);
+        off.forEach(site.lab::powerOn);
+
+        site.await("h1", "k3s upgrade --status | grep -E 'is complete|run as before'", version);
+        Shell.Outcome result = site.attempt("h1", "k3s upgrade --status");
+        System.out.printf(
+                "   power cut of %s after %d s: %s%n",
+                off, moment.toSeconds(), result.out().lines().toList().getLast());
+        if (result.exitCode() != 0) {
+            awaitNotification(version);
+            site.run("k3s status --acknowledge UpgradeFailed/" + version);
         }
+        site.awaitHealthy();
+        assertThat(site.releases()).hasSize(1);
+        assertThat(site.releases().contains(ReleaseServer.hashOf(version))).isEqualTo(result.exitCode() == 0);
+        site.run("kubectl get configmap cut-" + cut);
     }
 
     @Test
@@ -308,5 +314,52 @@ final class UnattendedSiteTest {
                 .isEqualTo("sold\n");
         assertThat(site.run("kubectl get nodes")).doesNotContain(failed);
         site.awaitHealthy();
+    }
+
+    @Test
+    @Order(10)
+    void soakRepeatsTheActionsInRandomOrder() {
+        assumeTrue(SOAK.isPositive(), "set unattended.minutes");
+        List<Runnable> actions = new ArrayList<>(List.of(
+                () -> assertThat(site.failuresDuring(
+                                () -> site.run("k3s site set backup-retention=" + random.nextInt(2, 1000))))
+                        .isEmpty(),
+                UnattendedSiteTest::upgrade,
+                this::aReleaseThatDoesNotStartOnOneHostIsRevertedEverywhere,
+                this::aReleaseThatBreaksThePodNetworkIsReverted,
+                UnattendedSiteTest::cutPowerDuringAnUpgrade,
+                UnattendedSiteTest::replaceThirdServer));
+        long end = System.nanoTime() + SOAK.toNanos();
+        for (int done = 0; System.nanoTime() - end < 0; done++) {
+            if (done % actions.size() == 0) {
+                Collections.shuffle(actions, random);
+            }
+            site.run("kubectl create configmap soak-" + done);
+            actions.get(done % actions.size()).run();
+            site.awaitHealthy();
+            assertThat(site.run("kubectl get configmaps -o name").lines().filter(name -> name.contains("/soak-")))
+                    .hasSize(done + 1);
+        }
+    }
+
+    private static void upgrade() {
+        String version = releases.publishVariant("");
+        assertThat(site.failuresDuring(() -> site.run("k3s upgrade --version " + version)))
+                .isEmpty();
+        assertThat(site.releases()).containsExactly(ReleaseServer.hashOf(version));
+    }
+
+    /** The spare host has the depot's release, which is older than the site's. */
+    private static void replaceThirdServer() {
+        String failed = site.servers.get(2);
+        String spare = failed.equals("h3") ? "h4" : "h3";
+        String node = site.nodeOf(failed);
+        site.erase(spare, releases);
+        site.lab.powerOff(failed);
+        site.lab.powerOn(spare);
+        site.servers.set(2, spare);
+        site.await("h1", "kubectl get node " + node + " 2>&1", "NotFound");
+        site.awaitHealthy();
+        upgrade();
     }
 }
