@@ -9,7 +9,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.internal.SerializingExecutor;
+import io.grpc.SynchronizationContext;
 import io.kvorum.model.task.Threads;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -30,7 +30,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Locale;
 import java.util.Queue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -57,7 +56,7 @@ final class GatewayCall<Q, A> extends ServerCall<Q, A> {
     private final ServerMethodDefinition<Q, A> method;
     private final GatewayJson<Q, A> json;
     private final Client client;
-    private final Executor callbacks = new SerializingExecutor(task -> Threads.start("etcd-gateway", task));
+    private final SynchronizationContext callbacks = new SynchronizationContext((_, failure) -> fail(failure));
     private final Context.CancellableContext context = Context.ROOT.withCancellation();
     private final AtomicLong unsentBytes = new AtomicLong();
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -94,18 +93,21 @@ final class GatewayCall<Q, A> extends ServerCall<Q, A> {
     }
 
     private void call(Runnable callback) {
-        callbacks.execute(context.wrap(() -> {
+        callbacks.executeLater(context.wrap(() -> {
             try {
                 if (!hasEnded) {
                     callback.run();
                 }
             } catch (StatusRuntimeException rejection) {
                 close(rejection.getStatus(), new Metadata());
-            } catch (RuntimeException failure) {
-                LOG.atError().setCause(failure).log("a request to the etcd JSON gateway failed");
-                close(Status.INTERNAL, new Metadata());
             }
         }));
+        Threads.start("etcd-gateway", callbacks::drain);
+    }
+
+    private void fail(Throwable failure) {
+        LOG.atError().setCause(failure).log("a request to the etcd JSON gateway failed");
+        close(Status.INTERNAL, new Metadata());
     }
 
     @Override

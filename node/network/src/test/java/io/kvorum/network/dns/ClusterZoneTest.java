@@ -74,6 +74,7 @@ class ClusterZoneTest {
             case ZoneAnswer.Alias alias -> "alias " + alias.target();
             case ZoneAnswer.NoData _ -> "no data";
             case ZoneAnswer.NoName _ -> "no name";
+            case ZoneAnswer.Rejected rejected -> throw new AssertionError(rejected);
             case ZoneAnswer.NotOurs _ -> "not ours";
         };
     }
