@@ -203,8 +203,15 @@ prepare_rollback() {
   return 0
 }
 
-# Succeeds if the service has started with other configuration files than the present ones.
-is_edited() { as_root test -e "$rollback/rollback.sh" && as_root sh "$rollback/rollback.sh" is-edited; }
+# Succeeds if the service may have started with other configuration files than the present ones. A new node records them only after its
+# first complete start.
+is_edited() {
+  if as_root test -e "$rollback/rollback.sh"; then
+    as_root sh "$rollback/rollback.sh" is-edited
+  else
+    [ "$init" = systemd ] && systemctl show -p StatusText "$service" | grep -q '=waiting'
+  fi
+}
 
 decide_command() {
   given=$#

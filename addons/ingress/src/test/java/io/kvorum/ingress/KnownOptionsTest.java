@@ -13,11 +13,12 @@ import org.junit.jupiter.api.Test;
 
 class KnownOptionsTest {
     private static final String VERSION = Workload.IMAGE.substring(Workload.IMAGE.lastIndexOf(':') + 1);
+    private static final String SERIES = VERSION.substring(0, VERSION.lastIndexOf('.') + 1);
     private static final Path ROOT = Path.of("../..");
 
     @Test
-    void theBuildPacksTheVersionThatIsInstalled() throws IOException {
-        assertThat(Files.readString(ROOT.resolve("dist/tools/traefik"))).contains("package=traefik=" + VERSION + "=");
+    void theBuildPacksAStandInOfTheSeriesThatIsInstalled() throws IOException {
+        assertThat(Files.readString(ROOT.resolve("dist/tools/traefik"))).contains("package=traefik=" + SERIES);
         assertThat(Files.readString(ROOT.resolve("dist/images/build"))).contains("--name traefik:" + VERSION + " ");
     }
 
@@ -26,7 +27,7 @@ class KnownOptionsTest {
         Path tools = ROOT.resolve(".cache/tools");
         Optional<Path> program = Stream.ofNullable(tools.toFile().list())
                 .flatMap(Stream::of)
-                .filter(name -> name.startsWith("traefik=" + VERSION + "="))
+                .filter(name -> name.startsWith("traefik=" + SERIES))
                 .map(name -> tools.resolve(name).resolve("traefik"))
                 .filter(Files::isExecutable)
                 .findFirst();

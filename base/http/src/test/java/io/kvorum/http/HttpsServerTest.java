@@ -194,6 +194,7 @@ class HttpsServerTest {
     void aStreamReachesTheCallerWithEachFlushAndOutlivesTheIdleTimeout(HttpClient.Version version) throws Exception {
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
         start(limitedTo(HttpLimits.DEFAULT_BODY_BYTES, Duration.ofMillis(500)), exchange -> {
+            exchange.clientRequest().orElseThrow().markLongRunning();
             try (OutputStream out = exchange.respond(200)) {
                 for (String event = take(events); !event.isEmpty(); event = take(events)) {
                     out.write(event.getBytes(StandardCharsets.UTF_8));

@@ -23,7 +23,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
         if (!Files.isReadable(key)) {
             throw new OperatorError(
                     ("cannot read %s: run this command as root on a server, with --data-dir if the data directory is "
-                                    + "not the default")
+                                    + "not the default. If the server is new, systemctl status k3s shows what it waits for")
                             .formatted(directory));
         }
         return new Identity(Pem.privateKey(key), Pem.certificates(directory.resolve("client-admin.crt")));

@@ -232,6 +232,8 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     private void onResponding() {
+        // k3d waits for this line.
+        LOG.atInfo().log("Containerd is now running");
         needsRepair.set(true);
         importTask.wake();
     }

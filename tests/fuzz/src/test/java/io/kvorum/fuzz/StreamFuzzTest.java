@@ -23,7 +23,7 @@ class StreamFuzzTest {
         List<byte[]> samples = List.of(
                 new Frame(Frame.TEXT, true, new byte[5]).encode(mask),
                 new Frame(Frame.BINARY, false, new byte[300]).encode(mask),
-                new Frame(Frame.PING, true, new byte[70_000]).encode(null));
+                new Frame(Frame.BINARY, true, new byte[70_000]).encode(null));
         new Fuzzer(samples).run(5000, input -> {
             var in = new DataInputStream(new ByteArrayInputStream(input));
             try {

@@ -2,6 +2,7 @@ package io.kvorum.cli.site;
 
 import io.kvorum.http.client.ServerRequest;
 import io.kvorum.model.OperatorError;
+import io.kvorum.site.NodeReport;
 import io.kvorum.site.Rollout;
 import io.kvorum.site.SiteRollouts;
 import io.kvorum.site.UpgradePlanner;
@@ -55,6 +56,11 @@ final class RolloutView {
                 if (found.isPresent()) {
                     respondedNanos = System.nanoTime();
                     print(found.get());
+                    if (isOverriddenEverywhere(found.get())) {
+                        print(
+                                "No server uses the new values, because each sets them in its own configuration. Remove them from its flags and from /etc/rancher/k3s/config.yaml.");
+                        return 1;
+                    }
                     if (!found.get().phase().isActive()) {
                         return exitCode(found.get());
                     }
@@ -67,6 +73,16 @@ final class RolloutView {
             }
             Thread.sleep(INTERVAL);
         }
+    }
+
+    private static boolean isOverriddenEverywhere(Rollout rollout) {
+        return rollout.phase() == Rollout.Phase.DONE
+                && rollout.change().release() == null
+                && rollout.nodes().stream()
+                        .allMatch(node -> rollout.report(node)
+                                .filter(report -> report.state() == NodeReport.State.UNCHANGED
+                                        && !report.message().isEmpty())
+                                .isPresent());
     }
 
     static int exitCode(Rollout rollout) {

@@ -177,7 +177,7 @@ public final class ServerConfigReader {
             String token = secret(ServerOptions.TOKEN, ServerOptions.TOKEN_FILE);
             if (token == null || !SiteKey.isStrong(ServerToken.parse(token).password())) {
                 settings.problem(
-                        "--bootstrap-expect needs a --token of at least 32 random characters; create one with: openssl rand -hex 24");
+                        "--bootstrap-expect needs a token of at least 32 random characters; create one with: openssl rand -hex 24");
             }
         } catch (PkiException e) {
             settings.problem("--token is invalid: " + e.getMessage());

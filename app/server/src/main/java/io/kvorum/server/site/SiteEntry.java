@@ -75,7 +75,7 @@ public record SiteEntry(NodeContext context, Consumer<String> onWait) {
         String token = config.tokens().token();
         if (token == null || !SiteKey.isStrong(ServerToken.parse(token).password())) {
             throw new OperatorError(
-                    "--bootstrap-expect needs a --token of at least 32 random characters on a host without a datastore");
+                    "--bootstrap-expect needs a token of at least 32 random characters on a host without a datastore");
         }
         String address = config.node().address();
         String virtualIp = IpFamily.of(address)

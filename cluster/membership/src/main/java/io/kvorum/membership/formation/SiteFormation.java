@@ -47,6 +47,11 @@ public final class SiteFormation {
     private final long startNanos = System.nanoTime();
     private String reported = "";
 
+    /** The last host that announced this site with another token. Anyone on the segment can send such a message. */
+    private String otherTokenHost = "";
+
+    private Duration otherTokenHeard = Duration.ZERO;
+
     /** @param onWait receives each new description of what the host waits for */
     public SiteFormation(Config config, Consumer<String> onWait) {
         this.config = config;
@@ -134,12 +139,15 @@ public final class SiteFormation {
         report(
                 !own.candidate().isEmpty() && !own.isFor(own)
                         ? "another new host to create the cluster at " + config.site()
-                        : "a cluster at %s, or for %d new hosts with the same token and virtual IP; it sees %d, including itself. The hosts need UDP port %d"
+                        : "a cluster at %s, or for %d new hosts with the same token and virtual IP; it sees %d, including itself. %s"
                                 .formatted(
                                         config.site(),
                                         config.expected(),
                                         election.hosts(),
-                                        config.own().getPort()));
+                                        hearsOtherToken()
+                                                ? "The host " + otherTokenHost + " has another token"
+                                                : "The hosts need UDP port "
+                                                        + config.own().getPort()));
         return false;
     }
 
@@ -167,8 +175,19 @@ public final class SiteFormation {
                     && end > prefix().length()
                     && key.verifies(text.substring(0, end), text.substring(end + 1))) {
                 Vote.parse(text.substring(prefix().length(), end)).ifPresent(vote -> election.hear(vote, elapsed()));
+            } else if (text.startsWith(prefix())) {
+                // Keep one host while it is heard, so that the message does not alternate.
+                String sender = packet.getAddress().getHostAddress();
+                if (sender.equals(otherTokenHost) || !hearsOtherToken()) {
+                    otherTokenHost = sender;
+                    otherTokenHeard = elapsed();
+                }
             }
         }
+    }
+
+    private boolean hearsOtherToken() {
+        return !otherTokenHost.isEmpty() && elapsed().minus(otherTokenHeard).compareTo(ROUND.multipliedBy(10)) < 0;
     }
 
     private Duration elapsed() {

@@ -76,6 +76,13 @@ public final class ReleaseChange implements NodeChange {
         if (!installed.isSetUp() || installed.isOnTrial()) {
             return NodeReport.of(State.PREPARING, "waiting until its previous change is confirmed");
         }
+        NodeReport unpacking = NodeReport.of(State.PREPARING, "unpacking");
+        if (rollout.report(node)
+                .map(NodeReport::message)
+                .filter(unpacking.message()::equals)
+                .isEmpty()) {
+            return unpacking;
+        }
         return check(installed, files.file(checksum));
     }
 
@@ -123,18 +130,18 @@ public final class ReleaseChange implements NodeChange {
             } catch (IOException e) {
                 error = String.valueOf(e.getMessage());
             }
-            return Optional.of(progress(rollout, files.downloadedBytes(checksum), origin == null ? "" : error));
+            return Optional.of(progress(rollout, files.downloadedBytes(checksum), error, origin != null));
         }
         return Optional.empty();
     }
 
     /** Only the source gives up, because the others wait for it. */
-    private NodeReport progress(Rollout rollout, long bytes, String error) {
+    private NodeReport progress(Rollout rollout, long bytes, String error, boolean isSource) {
         if (!progress.equals(rollout.id() + bytes)) {
             progress = rollout.id() + bytes;
             progressNanos = System.nanoTime();
         }
-        if (!error.isEmpty() && System.nanoTime() - progressNanos > STALL_LIMIT.toNanos()) {
+        if (isSource && !error.isEmpty() && System.nanoTime() - progressNanos > STALL_LIMIT.toNanos()) {
             return NodeReport.of(State.FAILED, error);
         }
         String text = bytes == 0 ? "waiting for the download" : "downloaded %d MiB".formatted(bytes >> 20);

@@ -110,7 +110,7 @@ final class CommandsTestedElsewhere {
                         "k3s site list",
                         "k3s site list TARGET",
                         "k3s site set bootstrap-expect=3",
-                        "k3s site set backup-retention=30 site-name=shop-17",
+                        "k3s site set backup-retention=30 etcd-snapshot-retention=10",
                         "k3s site set upgrade-channel=stable 'upgrade-window=Mon-Thu 02:00-05:00'")
                 .forEach(command -> reasons.put(command, "UnattendedSiteTest runs it, with other values"));
         reasons.put("k3s crictl", "ContainerRuntimeTest runs crictl with an external runtime");

@@ -130,6 +130,9 @@ final class UnattendedSiteTest {
         }
         assertThat(site.run("etcdctl get --prefix /kvorum/site; kubectl get nodes -o yaml; journalctl -u k3s"))
                 .doesNotContain("/secret");
+        assertThat(site.attempt("h1", "k3s site set edge-failover=").exitCode())
+                .as("a change that every server overrides")
+                .isOne();
         site.await("h2", "k3s site list /mnt/usb | tr -s ' '", "shop-17 healthy 0m 3/3");
     }
 
