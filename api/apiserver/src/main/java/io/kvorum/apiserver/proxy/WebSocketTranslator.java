@@ -39,6 +39,7 @@ final class WebSocketTranslator {
     private static final int NONE = -1;
 
     private static final Duration LAST_WORDS = Duration.ofSeconds(5);
+    private static final Duration INPUT_DELIVERY = Duration.ofSeconds(30);
 
     private final WebSocket caller;
     private final SpdyConnection kubelet;
@@ -46,6 +47,8 @@ final class WebSocketTranslator {
 
     /** The channel of the message that is being received; only the listening thread uses it. */
     private int channel = NONE;
+
+    private boolean hasSentInput;
 
     WebSocketTranslator(WebSocket caller, SpdyConnection kubelet) {
         this.caller = caller;
@@ -66,7 +69,8 @@ final class WebSocketTranslator {
     void run(QueryParameters query) throws IOException {
         List<SpdyStream> towardsCaller = new ArrayList<>();
         boolean hasTerminal = query.flag("tty");
-        towardsCaller.add(open("error", new Channel(caller, ERROR)));
+        SpdyStream status = open("error", new Channel(caller, ERROR));
+        towardsCaller.add(status);
         if (query.flag("stdin")) {
             towardsKubelet.put(STDIN, open("stdin", StreamSink.none()));
         }
@@ -79,7 +83,7 @@ final class WebSocketTranslator {
         if (hasTerminal) {
             towardsKubelet.put(RESIZE, open("resize", StreamSink.none()));
         }
-        Thread listening = Threads.start("session-input", this::listen);
+        Thread listening = Threads.start("session-input", () -> listen(status));
         try {
             for (SpdyStream stream : towardsCaller) {
                 while (!stream.awaitEnd(1, TimeUnit.HOURS)) {
@@ -99,13 +103,23 @@ final class WebSocketTranslator {
         return kubelet.open(Map.of("streamtype", type), sink);
     }
 
-    private void listen() {
+    private void listen(SpdyStream status) {
         try {
             for (Frame fragment = caller.receive(); fragment != null; fragment = caller.receive()) {
                 pass(fragment);
             }
+            // A client may close right after its last input, which closing the kubelet's connection would discard.
+            SpdyStream input = towardsKubelet.remove(STDIN);
+            if (input != null) {
+                input.finish();
+            }
+            if (hasSentInput && !towardsKubelet.containsKey(RESIZE)) {
+                status.awaitEnd(INPUT_DELIVERY.toSeconds(), TimeUnit.SECONDS);
+            }
         } catch (IOException _) {
             // One side has disconnected.
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         } finally {
             kubelet.close();
         }
@@ -127,6 +141,7 @@ final class WebSocketTranslator {
         if (stream != null && channel == END) {
             stream.finish();
         } else if (stream != null) {
+            hasSentInput = true;
             stream.send(data, data.length);
         }
     }

@@ -9,6 +9,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -33,8 +34,12 @@ final class AtomicWriter {
     private final Path staging;
     private final Optional<Long> group;
 
+    /** The relative paths at which containers mount other volumes. A runtime cannot create them in a read-only mount. */
+    private final List<Path> mountPoints;
+
     /** New files are first written in {@code staging}, on the same file system and inaccessible to containers. */
-    AtomicWriter(Path directory, Path staging, Optional<Long> group) {
+    AtomicWriter(Path directory, Path staging, Optional<Long> group, List<Path> mountPoints) {
+        this.mountPoints = List.copyOf(mountPoints);
         this.directory = directory;
         this.staging = staging;
         this.group = group;
@@ -44,6 +49,9 @@ final class AtomicWriter {
     boolean write(SortedMap<String, FileContent> given, Instant now) throws IOException {
         SortedMap<String, FileContent> files = normalized(given);
         Files.createDirectories(directory);
+        for (Path mountPoint : mountPoints) {
+            createMountPoint(mountPoint, topNames(files));
+        }
         Path pointer = directory.resolve("..data");
         Optional<Path> before = dated(pointer);
         if (before.isPresent() && holds(before.get(), files)) {
@@ -59,6 +67,23 @@ final class AtomicWriter {
         linkNames(files);
         deleteAllBut(fresh);
         return true;
+    }
+
+    /** Follows no link, and leaves the names of the volume's own files to them. */
+    private void createMountPoint(Path mountPoint, SortedSet<String> names) throws IOException {
+        String top = mountPoint.getName(0).toString();
+        if (top.startsWith("..") || names.contains(top)) {
+            return;
+        }
+        Path path = directory;
+        for (Path name : mountPoint) {
+            path = path.resolve(name);
+            if (Files.notExists(path, LinkOption.NOFOLLOW_LINKS)) {
+                permit(Files.createDirectory(path), directoryMode());
+            } else if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+                return;
+            }
+        }
     }
 
     /** Removes empty and {@code .} segments, which the API allows in a path. */
@@ -169,7 +194,9 @@ final class AtomicWriter {
             }
         }
         SortedSet<String> names = topNames(files);
-        deleteWhere(name -> !name.startsWith("..") && !names.contains(name));
+        deleteWhere(name -> !name.startsWith("..")
+                && !names.contains(name)
+                && mountPoints.stream().noneMatch(path -> path.startsWith(name)));
     }
 
     private static SortedSet<String> topNames(SortedMap<String, FileContent> files) {

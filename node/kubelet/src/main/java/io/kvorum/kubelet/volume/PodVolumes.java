@@ -328,7 +328,12 @@ public final class PodVolumes {
         if (!Files.exists(place)) {
             EmptyDirs.make(place, staging(fields.pod()), EmptyDirs.mode(group), group);
         }
-        new AtomicWriter(place, inMemory ? place : staging(fields.pod()), group).write(files, clock.instant());
+        new AtomicWriter(
+                        place,
+                        inMemory ? place : staging(fields.pod()),
+                        group,
+                        NestedMounts.in(fields.pod(), volume.getName()))
+                .write(files, clock.instant());
         return place;
     }
 

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,6 +26,7 @@ class AtomicWriterTest {
 
     private Path volume;
     private Path foreign;
+    private List<Path> mountPoints = List.of();
 
     @BeforeEach
     void aVolumeAndSomebodyElsesDirectory() throws IOException {
@@ -37,7 +39,7 @@ class AtomicWriterTest {
     private boolean write(Map<String, String> files, Instant now) throws IOException {
         var contents = new TreeMap<String, FileContent>();
         files.forEach((name, text) -> contents.put(name, new FileContent(Bytes.utf8(text), 0644)));
-        return new AtomicWriter(volume, temporary, Optional.empty()).write(contents, now);
+        return new AtomicWriter(volume, temporary, Optional.empty(), mountPoints).write(contents, now);
     }
 
     private void point(String link, Path target) throws IOException {
@@ -118,5 +120,17 @@ class AtomicWriterTest {
         assertThatThrownBy(() -> write(Map.of("./..data", "2"), NOW.plusSeconds(1)))
                 .hasMessageContaining("reserved name");
         assertThat(volume.resolve("a")).hasContent("1");
+    }
+
+    @Test
+    void mountPointsAreCreatedAndOutlastUpdates() throws IOException {
+        Files.createSymbolicLink(volume.resolve("link"), foreign);
+        mountPoints = List.of(Path.of("custom/deep"), Path.of("link/inside"), Path.of("a"));
+
+        write(Map.of("a", "2"), NOW.plusSeconds(30));
+
+        assertThat(volume.resolve("custom/deep")).isDirectory();
+        assertThat(volume.resolve("a")).hasContent("2");
+        assertThat(foreign.resolve("inside")).doesNotExist();
     }
 }
