@@ -100,7 +100,7 @@ class BannedCallsTest {
                         "io.kvorum.snapshot.s3",
                         "io.kvorum.testcluster..")
                 .and()
-                .haveNameNotMatching(".*\\.(JsonCalls|ReceiverClient|PeerMirrors|TrainingClient)(\\$.*)?")
+                .haveNameNotMatching(".*\\.(JsonCalls|ReceiverClient|PeerMirrors|ReleaseSource|TrainingClient)(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching("java\\.net\\.http\\.HttpClient|javax?\\.net\\.(ssl\\.)?(Https?)?URLConnection")
