@@ -181,6 +181,7 @@ check_change() {
     fatal "the new binary does not run on this host, and $service was not changed: $report"
   fi
   is_checked=true
+  report=$(echo "$report" | sed "s|$stage/$service.service|$unit|g")
   print_findings
   has_finding 'error|blocked' || return 0
   # A tool that starts the service itself may also write the unit itself, as it has before.

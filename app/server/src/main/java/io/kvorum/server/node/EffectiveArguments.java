@@ -44,6 +44,11 @@ public final class EffectiveArguments {
         if (Files.exists(encryption)) {
             api.putIfAbsent("encryption-provider-config", encryption);
         }
+        // The audit commands would take the options of a disabled feature as evidence for it.
+        api.keySet()
+                .removeIf(key -> (key.startsWith("audit-log-") && !api.containsKey("audit-log-path"))
+                        || (key.startsWith("encryption-provider-config")
+                                && !api.containsKey("encryption-provider-config")));
         log("kube-apiserver", api);
 
         SortedMap<String, Object> controllers =

@@ -62,8 +62,14 @@ final class ListMerging {
             all.addAll(changes);
             return new ArrayList<>(all.stream().distinct().toList());
         }
-        boolean replacesAll = changes.stream().anyMatch(change -> Directive.of(change) == Directive.REPLACE);
-        KeyedElements merged = new KeyedElements(replacesAll ? List.of() : before, shape, order);
+        if (changes.stream().anyMatch(change -> Directive.of(change) == Directive.REPLACE)) {
+            // Elements with the same key all stay, such as the addresses of a dual-stack Node.
+            return changes.stream()
+                    .filter(change -> !Directive.isPresent(change))
+                    .map(StrategicMerge::withoutDirectives)
+                    .toList();
+        }
+        KeyedElements merged = new KeyedElements(before, shape, order);
         for (JsonNode change : changes) {
             if (Directive.of(change) == Directive.DELETE) {
                 merged.delete(key(change, shape));

@@ -78,6 +78,14 @@ final class StrategicMergePatchTest {
     }
 
     @Test
+    void replacementKeepsElementsWithTheSameKey() {
+        assertThat(patchedSpec(
+                        "{'containers':[{'name':'a'}]}",
+                        "{'containers':[{'name':'c','image':'1'},{'name':'c','image':'2'},{'$patch':'replace'}]}"))
+                .isEqualTo(Samples.json("{'containers':[{'name':'c','image':'1'},{'name':'c','image':'2'}]}"));
+    }
+
+    @Test
     void patchDirectiveReplacesOrEmptiesTheWholeObject() {
         assertThat(patchedSpec(
                         "{'nodeSelector':{'a':'1'},'hostNetwork':true}",

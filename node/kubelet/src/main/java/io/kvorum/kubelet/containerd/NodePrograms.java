@@ -227,6 +227,15 @@ public final class NodePrograms {
 
     private static Stream<Path> withAll(List<String> programs, Stream<Path> directories) {
         return directories.filter(
-                directory -> programs.stream().map(directory::resolve).allMatch(Files::isExecutable));
+                directory -> programs.stream().map(directory::resolve).allMatch(NodePrograms::isComplete));
+    }
+
+    /** BusyBox's {@code ip} lacks the options that the pod network needs. */
+    private static boolean isComplete(Path program) {
+        try {
+            return Files.isExecutable(program) && !program.toRealPath().endsWith("busybox");
+        } catch (IOException _) {
+            return false;
+        }
     }
 }

@@ -269,10 +269,13 @@ public final class NodeStatusReporter implements AutoCloseable {
         changed.setAll((ObjectNode)
                 JSON.readTree(api.client().getKubernetesSerialization().asJson(status)));
         extended.forEach(changed.withObjectProperty("allocatable")::put);
-        if (config.identity().awaitsCloud() && hasAddresses(reported)) {
-            changed.remove("addresses"); // The cloud controller manager sets the addresses.
-        } else {
-            changed.withArrayProperty("addresses").addObject().put("$patch", "replace");
+        ObjectKey key = ObjectKey.ofCluster(config.identity().name());
+        // A strategic patch would merge the addresses by their type. A cloud controller manager sets them itself.
+        var addresses = changed.remove("addresses");
+        if (!(config.identity().awaitsCloud() && hasAddresses(reported))
+                && !(status.getAddresses().equals(reported.getAddresses())
+                        && status.getAddresses().equals(stored.getAddresses()))) {
+            api.mergePatchStatus(Node.class, key, "{\"status\":{\"addresses\":" + addresses + "}}");
         }
         if (found.dnsFailure().isEmpty()) {
             changed.withArrayProperty("conditions")
@@ -280,7 +283,6 @@ public final class NodeStatusReporter implements AutoCloseable {
                     .put("type", NodeObjectBuilder.DNS_UNAVAILABLE)
                     .put("$patch", "delete");
         }
-        ObjectKey key = ObjectKey.ofCluster(config.identity().name());
         if (api.strategicPatchStatus(Node.class, key, JSON.writeValueAsString(patch))
                 .isPresent()) {
             events.changed(reported, status);

@@ -172,4 +172,12 @@ class NodeProgramsTest {
         assertThat(links.findRemoved()).contains(paths.programs().resolve("runc"));
         assertThat(List.of(links.findRemoved(), links.findRemoved())).containsOnly(Optional.empty());
     }
+
+    @Test
+    void busyBoxAppletsOfTheHostAreNotUsed() throws IOException {
+        provide(host.resolve("bin"), "busybox", "");
+        Files.createSymbolicLink(host.resolve("bin/ip"), Path.of("busybox"));
+
+        assertThat(programs(false).tools()).contains(bundle.resolve("bin/ip"));
+    }
 }

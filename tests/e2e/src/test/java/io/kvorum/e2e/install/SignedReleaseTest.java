@@ -24,7 +24,7 @@ final class SignedReleaseTest {
               sed "s|/etc/rancher/k3s|$PWD/etc|" "$DIST/install/install.sh" >releases/install.sh
               echo "$1" >releases/channels/stable
               cd "releases/download/$1"
-              echo "${2:-$1}" | tee k3s >"kvorum-$1-linux-amd64.tar.gz"
+              echo "echo ok ${2:-$1}" | tee k3s >"kvorum-$1-linux-amd64.tar.gz"
               sha256sum k3s kvorum-* >sha256sum-amd64.txt
             )
             sign() { "$DIST/sign" "$1" releases; }
@@ -51,7 +51,7 @@ final class SignedReleaseTest {
     void aVersionWithTheSameKeyIsInstalled() {
         assertThat(run("publish v2; sign key; " + INSTALL).expectSuccess()).contains("verified the signature of v2");
 
-        assertThat(directory.resolve("bin/k3s")).hasContent("v2");
+        assertThat(directory.resolve("bin/k3s")).hasContent("echo ok v2");
     }
 
     @ParameterizedTest
@@ -68,7 +68,7 @@ final class SignedReleaseTest {
 
         assertThat(run(INSTALL).expectFailure()).contains("v2 has no valid signature");
 
-        assertThat(directory.resolve("bin/k3s")).hasContent("v1");
+        assertThat(directory.resolve("bin/k3s")).hasContent("echo ok v1");
         assertThat(directory.resolve("bin")).isDirectoryNotContaining("glob:**/.k3s.new*");
     }
 
@@ -86,7 +86,7 @@ final class SignedReleaseTest {
                         + INSTALL)
                 .expectSuccess();
 
-        assertThat(directory.resolve("bin/k3s")).hasContent("v2");
+        assertThat(directory.resolve("bin/k3s")).hasContent("echo ok v2");
     }
 
     @Test
@@ -107,7 +107,7 @@ final class SignedReleaseTest {
         run(commands).expectSuccess();
 
         assertThat(run(INSTALL).expectFailure()).contains("the signature of v2 is missing");
-        assertThat(directory.resolve("bin/k3s")).hasContent("v1");
+        assertThat(directory.resolve("bin/k3s")).hasContent("echo ok v1");
         assertThat(directory.resolve("bin")).isDirectoryNotContaining("glob:**/.k3s.new*");
     }
 
