@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +43,8 @@ public final class ConnectionAcceptor implements AutoCloseable {
     }
 
     public static ServerSocket bind(SocketAddress address) throws IOException {
-        var socket = new ServerSocket();
+        // Only a channel's accept ends when a platform thread is interrupted.
+        ServerSocket socket = ServerSocketChannel.open().socket();
         try {
             socket.setReuseAddress(true);
             socket.bind(address);

@@ -104,7 +104,6 @@ final class CommandsTestedElsewhere {
         reasons.put("k3s backup restore --backup-target TARGET --token TOKEN --drill", "BackupSequenceTest runs it");
         Stream.of(
                         "k3s upgrade",
-                        "k3s upgrade --dry-run",
                         "k3s site get",
                         "k3s site set",
                         "k3s site list",
