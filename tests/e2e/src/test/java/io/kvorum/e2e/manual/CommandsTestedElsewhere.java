@@ -104,6 +104,8 @@ final class CommandsTestedElsewhere {
         reasons.put("k3s backup restore --backup-target TARGET --token TOKEN --drill", "BackupSequenceTest runs it");
         Stream.of(
                         "k3s upgrade",
+                        "k3s upgrade --dry-run",
+                        "systemctl status k3s",
                         "k3s site get",
                         "k3s site set",
                         "k3s site list",
@@ -112,6 +114,9 @@ final class CommandsTestedElsewhere {
                         "k3s site set backup-retention=30 etcd-snapshot-retention=10",
                         "k3s site set upgrade-channel=stable 'upgrade-window=Mon-Thu 02:00-05:00'")
                 .forEach(command -> reasons.put(command, "UnattendedSiteTest runs it, with other values"));
+        reasons.put("k3s-install.sh", "names a copy of the install script");
+        reasons.put("k3s site set coredns-pods=true", "CoreDnsTest uses the flag, and UnattendedSiteTest the command");
+        reasons.put("dist/release --add DIRECTORY", "needs newer components than the package sources have");
         reasons.put("k3s crictl", "ContainerRuntimeTest runs crictl with an external runtime");
         reasons.put("k3s secrets-encrypt", "names the command, whose subcommands this test runs");
         reasons.put("kubectl get pods", "most end-to-end tests run it");
