@@ -25,6 +25,7 @@ import io.kvorum.http.HttpsServer;
 import io.kvorum.http.Tls;
 import io.kvorum.http.Tls.ClientCertificates;
 import io.kvorum.kubelet.Kubelet;
+import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.UnreachableMembers;
 import io.kvorum.model.OperatorError;
@@ -32,6 +33,7 @@ import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.proxy.ServiceRuleRepair;
+import io.kvorum.network.standby.Standby;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
@@ -190,6 +192,10 @@ final class Server implements AutoCloseable {
      */
     void start(Runnable awaitAddress) throws InterruptedException {
         @Nullable ServerNode node = config.runsAgent() ? new ServerNode(config, parts, taskRegistry, clock) : null;
+        if (node == null) {
+            Standby.endOfServer(
+                    NodePaths.under(config.dataDir()).run(), config.listener().port());
+        }
         if (needsNetworkForStore()) {
             awaitAddress.run();
         }

@@ -132,7 +132,7 @@ final class PodNetworking implements AutoCloseable {
 
     private Standby createStandby(KubeletContext context, ClusterDns dns) {
         var created = new Standby(new Standby.Config(
-                config.paths().run().resolve("standby"),
+                config.paths().run(),
                 context.runtime()
                         .launcher()
                         .map(launcher -> List.of(launcher.toString(), "node-standby"))

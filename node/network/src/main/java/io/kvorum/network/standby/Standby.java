@@ -1,6 +1,7 @@
 package io.kvorum.network.standby;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.files.FileDamage;
 import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.task.BackgroundTask;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -61,9 +61,10 @@ public final class Standby {
     /**
      * The node's settings.
      *
+     * @param runDirectory the node's directory below /run
      * @param command starts the standby, with the directory as a further argument; empty if this is not an installed distribution
      */
-    public record Config(Path directory, List<String> command, List<IpFamily> families, int kubeletPort) {}
+    public record Config(Path runDirectory, List<String> command, List<IpFamily> families, int kubeletPort) {}
 
     private final Config config;
     private final StandbyFiles files;
@@ -90,7 +91,23 @@ public final class Standby {
 
     public Standby(Config config) {
         this.config = config;
-        this.files = new StandbyFiles(config.directory());
+        this.files = StandbyFiles.below(config.runDirectory());
+    }
+
+    /** Ends the standby of the server with this port, which now starts without a kubelet and so will not take over. */
+    public static void endOfServer(Path runDirectory, int apiPort) throws InterruptedException {
+        StandbyFiles files = StandbyFiles.below(runDirectory);
+        if (FileDamage.text(files.state())
+                .filter(text ->
+                        ApiRoutes.read(StandbyState.parse(text)).ownPorts().contains(apiPort))
+                .isPresent()) {
+            terminate(files);
+        }
+    }
+
+    private static void terminate(StandbyFiles files) throws InterruptedException {
+        files.process().ifPresent(ProcessHandle::destroy);
+        await(STOP_DEADLINE, () -> files.process().isEmpty());
     }
 
     private static BackgroundTask.Builder task(String name) {
@@ -157,9 +174,7 @@ public final class Standby {
     }
 
     private void endProcess() throws IOException, InterruptedException {
-        Optional<ProcessHandle> process = files.process();
-        process.ifPresent(ProcessHandle::destroy);
-        await(STOP_DEADLINE, () -> files.process().isEmpty());
+        terminate(files);
         if (isRunning()) {
             files.process().ifPresent(ProcessHandle::destroyForcibly);
             config.families().forEach(family -> new StandbyRules(family).remove());

@@ -8,6 +8,10 @@ import java.util.Optional;
 
 /** The files below /run through which a node's process and its standby communicate. Stateless. */
 record StandbyFiles(Path directory) {
+    static StandbyFiles below(Path runDirectory) {
+        return new StandbyFiles(runDirectory.resolve("standby"));
+    }
+
     Path state() {
         return directory.resolve("state");
     }
