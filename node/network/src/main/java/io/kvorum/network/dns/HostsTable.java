@@ -24,17 +24,19 @@ final class HostsTable implements CustomNames {
     static final long USUAL_TTL_SECONDS = 3600;
 
     private final Map<Name, List<InetAddress>> addresses = new HashMap<>();
-    private final Map<Name, Name> names = new HashMap<>();
+    private final Map<Name, List<Record>> pointers = new HashMap<>();
     private final long ttlSeconds;
     private final boolean fallsThrough;
     private final List<Name> zones;
+    private final boolean hasReverse;
 
     /** @param fallsThrough true if unknown names go to the next source */
     HostsTable(long ttlSeconds, boolean fallsThrough) {
-        this(ttlSeconds, fallsThrough, List.of(Name.root));
+        this(ttlSeconds, fallsThrough, List.of(Name.root), true);
     }
 
-    HostsTable(long ttlSeconds, boolean fallsThrough, List<Name> zones) {
+    HostsTable(long ttlSeconds, boolean fallsThrough, List<Name> zones, boolean hasReverse) {
+        this.hasReverse = hasReverse;
         this.zones = List.copyOf(zones);
         this.ttlSeconds = ttlSeconds;
         this.fallsThrough = fallsThrough;
@@ -51,7 +53,11 @@ final class HostsTable implements CustomNames {
             try {
                 Name name = Name.fromString(word, Name.root);
                 addresses.computeIfAbsent(name, each -> new ArrayList<>()).add(address);
-                names.putIfAbsent(ReverseMap.fromAddress(address), name);
+                if (hasReverse && zones.stream().anyMatch(name::subdomain)) {
+                    Name reverse = ReverseMap.fromAddress(address);
+                    pointers.computeIfAbsent(reverse, _ -> new ArrayList<>())
+                            .add(new PTRRecord(reverse, DClass.IN, ttlSeconds, name));
+                }
             } catch (TextParseException notAName) {
                 throw new IllegalArgumentException("\"" + word + "\" is not a valid DNS name", notAName);
             }
@@ -60,6 +66,10 @@ final class HostsTable implements CustomNames {
 
     @Override
     public ZoneAnswer answer(Name name, int type) {
+        List<Record> owners = pointers.get(name);
+        if (owners != null && type == Type.PTR) {
+            return new Found(owners, List.of());
+        }
         if (zones.stream().noneMatch(name::subdomain)) {
             return new NotOurs();
         }
@@ -71,10 +81,7 @@ final class HostsTable implements CustomNames {
                     .toList();
             return records.isEmpty() ? new NoData() : new Found(records, List.of());
         }
-        Name owner = names.get(name);
-        if (owner != null && type == Type.PTR) {
-            return new Found(List.of(new PTRRecord(name, DClass.IN, ttlSeconds, owner)), List.of());
-        }
+
         return fallsThrough ? new NotOurs() : new NoName();
     }
 

@@ -12,10 +12,15 @@ import org.xbill.DNS.TextParseException;
  * A rule that rewrites a query name.
  *
  * @param goesOn true if further rules apply to the new name
+ * @param isSubstring true to replace each match, instead of the whole name
  */
-record NameRewrite(Pattern pattern, String replacement, boolean goesOn) {
+record NameRewrite(Pattern pattern, String replacement, boolean goesOn, boolean isSubstring) {
     private static final List<String> KINDS = List.of("exact", "prefix", "suffix", "substring", "regex");
     private static final java.util.regex.Pattern GROUP = java.util.regex.Pattern.compile("\\{(\\d+)}");
+
+    private NameRewrite(Pattern pattern, String replacement, boolean goesOn) {
+        this(pattern, replacement, goesOn, false);
+    }
 
     /**
      * @param words the words after {@code rewrite}, such as {@code name suffix .shop.example .shop.svc.cluster.local}
@@ -35,11 +40,11 @@ record NameRewrite(Pattern pattern, String replacement, boolean goesOn) {
         String from = rule.get(first);
         String to = rule.get(first + 1);
         return switch (hasKind ? rule.get(1) : "exact") {
-            case "prefix" -> new NameRewrite(Corefile.pattern("^" + Pattern.quote(from) + "(.*)$"), to + "{1}", goesOn);
+            case "prefix" ->
+                new NameRewrite(Corefile.pattern("^" + Pattern.quote(full(from)) + "(.*)$"), full(to) + "{1}", goesOn);
             case "suffix" ->
                 new NameRewrite(Corefile.pattern("^(.*)" + Pattern.quote(full(from)) + "$"), "{1}" + to, goesOn);
-            case "substring" ->
-                new NameRewrite(Corefile.pattern("^(.*?)" + Pattern.quote(from) + "(.*)$"), "{1}" + to + "{2}", goesOn);
+            case "substring" -> new NameRewrite(Corefile.pattern(Pattern.quote(full(from))), full(to), goesOn, true);
             case "regex" -> new NameRewrite(Corefile.pattern(from), to, goesOn);
             default -> new NameRewrite(Corefile.pattern("^" + Pattern.quote(full(from)) + "$"), to, goesOn);
         };
@@ -61,7 +66,8 @@ record NameRewrite(Pattern pattern, String replacement, boolean goesOn) {
             return java.util.regex.Matcher.quoteReplacement(text == null ? "" : text);
         });
         try {
-            return Optional.of(Name.fromString(other, Name.root));
+            return Optional.of(Name.fromString(
+                    isSubstring ? found.replaceAll(Matcher.quoteReplacement(other)) : other, Name.root));
         } catch (TextParseException notAName) {
             return Optional.empty();
         }

@@ -5,7 +5,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -17,6 +16,8 @@ import org.xbill.DNS.Type;
 /** Parses the plugins of a Corefile block that affect name resolution. Not thread-safe. */
 final class PluginReader {
     private static final int PORT = 53;
+    private static final String UNSUPPORTED =
+            "cluster DNS supports only the plugins file, hosts, template, rewrite name and forward";
 
     /** Stands for the host's name servers in a list of servers. */
     static final InetSocketAddress HOST_SERVERS = InetSocketAddress.createUnresolved("resolv.conf", PORT);
@@ -28,6 +29,7 @@ final class PluginReader {
             "force_tcp",
             "health_check",
             "max_concurrent",
+            "max_connect_attempts",
             "max_fails",
             "policy",
             "prefer_udp");
@@ -87,16 +89,24 @@ final class PluginReader {
                             templates.add(new RecordTemplate(
                                     Type.AAAA, zones, List.of(Corefile.pattern("")), List.of(), Rcode.NOERROR, true));
                         } else {
-                            rewrites.add(rewrite(plugin));
+                            rewrites.add(rewrite(plugin, problems));
                         }
                     }
-                    case "forward" -> forward(plugin).ifPresent(forwards::add);
+                    case "forward" -> forwards.add(forward(plugin));
                     default -> rejectUnknown(plugin);
                 }
             } catch (IllegalArgumentException unusable) {
                 problems.add(String.join(" ", plugin.words()) + ": " + unusable.getMessage());
                 zonesOf(plugin, zones).forEach(zone -> forwards.addFirst(failing(zone)));
             }
+        }
+        if (!zones.contains(Name.root)) {
+            if (forwards.isEmpty()
+                    && plugins.stream().anyMatch(plugin -> plugin.name().equals("whoami"))) {
+                problems.add("whoami: " + UNSUPPORTED);
+            }
+            // A server block forwards only what it says.
+            forwards.add(failing(Name.root));
         }
         // CoreDNS's plugin order, regardless of the order in the file.
         List<CustomNames> added =
@@ -105,7 +115,7 @@ final class PluginReader {
     }
 
     ServerBlock.Forwarding failing(Name zone) {
-        return new ServerBlock.Forwarding(zone, List.of(), forwarders.apply(List.of()));
+        return new ServerBlock.Forwarding(zone, List.of(), forwarders.apply(List.of()), false);
     }
 
     /** Returns the zones whose answers a plugin can change. */
@@ -137,8 +147,7 @@ final class PluginReader {
 
     private static void rejectUnknown(Corefile.Entry plugin) {
         if (!WITHOUT_EFFECT.contains(plugin.name())) {
-            throw new IllegalArgumentException(
-                    "cluster DNS supports only the plugins file, hosts, template, rewrite name and forward");
+            throw new IllegalArgumentException(UNSUPPORTED);
         }
     }
 
@@ -182,8 +191,10 @@ final class PluginReader {
         return new RecordTemplate(type, zones, patterns, answers, code, fallsThrough);
     }
 
-    private HostsTable hosts(Corefile.Entry plugin, List<Name> zones) {
+    private HostsTable hosts(Corefile.Entry plugin, List<Name> usualZones) {
+        List<Name> zones = zonesOf(plugin, usualZones);
         long ttlSeconds = HostsTable.USUAL_TTL_SECONDS;
+        boolean hasReverse = true;
         boolean fallsThrough = zones.contains(Name.root);
         List<Corefile.Entry> lines = new ArrayList<>();
         // The file of CoreDNS's pod has no names of interest.
@@ -194,13 +205,14 @@ final class PluginReader {
             switch (entry.name()) {
                 case "fallthrough" -> fallsThrough = fallsThrough(entry);
                 case "ttl" -> ttlSeconds = Long.parseLong(String.join(" ", entry.arguments()));
-                case "no_reverse", "reload" -> {
+                case "no_reverse" -> hasReverse = false;
+                case "reload" -> {
                     // The ConfigMap is always reloaded when it changes.
                 }
                 default -> lines.add(entry);
             }
         }
-        var table = new HostsTable(ttlSeconds, fallsThrough, zonesOf(plugin, List.of(Name.root)));
+        var table = new HostsTable(ttlSeconds, fallsThrough, zones, hasReverse);
         lines.forEach(line -> table.add(line.words()));
         return table;
     }
@@ -225,25 +237,30 @@ final class PluginReader {
                 : words.subList(1, words.size()).stream()
                         .map(CustomDnsReader::name)
                         .toList();
-        boolean fallsThrough = zones.contains(Name.root)
-                || plugin.block().stream().anyMatch(entry -> entry.name().equals("fallthrough"));
+        boolean fallsThrough =
+                options(plugin, "fallthrough").anyMatch(PluginReader::fallsThrough) || zones.contains(Name.root);
         String text = text(words.getFirst());
         return zones.stream()
                 .map(zone -> ZoneFile.parse(text, zone, fallsThrough))
                 .toList();
     }
 
-    private static NameRewrite rewrite(Corefile.Entry plugin) {
-        List<String> words = new ArrayList<>(plugin.arguments());
-        plugin.block().stream()
-                .filter(entry -> entry.name().equals("name"))
-                .findFirst()
-                .ifPresent(entry -> words.addAll(entry.words()));
-        return NameRewrite.parse(words);
+    private static Stream<Corefile.Entry> options(Corefile.Entry plugin, String name) {
+        return plugin.block().stream().filter(entry -> entry.name().equals(name));
     }
 
-    /** Empty if the servers are the default upstream servers. */
-    private Optional<ServerBlock.Forwarding> forward(Corefile.Entry plugin) {
+    private static NameRewrite rewrite(Corefile.Entry plugin, List<String> problems) {
+        List<String> words = new ArrayList<>(plugin.arguments());
+        plugin.block().forEach(entry -> words.addAll(entry.words()));
+        NameRewrite rule = NameRewrite.parse(words);
+        if (words.stream().dropWhile(word -> !word.equals("answer")).anyMatch("value"::equals)) {
+            problems.add(
+                    "rewrite " + String.join(" ", words) + ": the name is rewritten, but answer value has no effect");
+        }
+        return rule;
+    }
+
+    private ServerBlock.Forwarding forward(Corefile.Entry plugin) {
         List<String> words = plugin.arguments();
         if (words.size() < 2) {
             throw new IllegalArgumentException("expected a zone and servers, as in: forward . 192.168.1.1");
@@ -264,16 +281,15 @@ final class PluginReader {
                 throw new IllegalArgumentException("the option " + option.name() + " is not supported");
             }
         }
-        if (servers.stream().allMatch(HOST_SERVERS::equals)) {
-            return Optional.empty();
-        }
-        List<Name> exceptions = plugin.block().stream()
-                .filter(entry -> entry.name().equals("except"))
+        List<Name> exceptions = options(plugin, "except")
                 .flatMap(entry -> entry.arguments().stream())
                 .map(CustomDnsReader::name)
                 .toList();
-        return Optional.of(new ServerBlock.Forwarding(
-                CustomDnsReader.name(words.getFirst()), exceptions, forwarders.apply(servers)));
+        return new ServerBlock.Forwarding(
+                CustomDnsReader.name(words.getFirst()),
+                exceptions,
+                servers.stream().allMatch(HOST_SERVERS::equals) ? null : forwarders.apply(servers),
+                options(plugin, "force_tcp").findAny().isPresent());
     }
 
     /** Parses {@code 192.168.1.1}, {@code 192.168.1.1:5353}, {@code fd00::1} and {@code [fd00::1]:5353}. */

@@ -10,6 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -50,8 +51,8 @@ record RecordTemplate(
 
     @Override
     public ZoneAnswer answer(Name name, int asked) {
-        Optional<Name> zone = zones.stream().filter(name::subdomain).findFirst();
-        if (zone.isEmpty() || (type != Type.ANY && type != asked)) {
+        Optional<Name> zone = zones.stream().filter(name::subdomain).max(Comparator.comparingInt(Name::labels));
+        if (zone.isEmpty() || (type != Type.ANY && asked != Type.ANY && type != asked)) {
             return new NotOurs();
         }
         String text = name.toString().toLowerCase(Locale.ROOT);
@@ -75,7 +76,7 @@ record RecordTemplate(
                     .matcher(answer)
                     .replaceAll(part -> java.util.regex.Matcher.quoteReplacement(
                             switch (part.group(1)) {
-                                case ".Name" -> name.toString();
+                                case ".Name" -> name.canonicalize().toString();
                                 case ".Zone" -> zone.toString();
                                 case ".Type" -> Type.string(asked);
                                 case ".Class" -> "IN";
@@ -85,7 +86,7 @@ record RecordTemplate(
                     new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8)), Name.root, USUAL_TTL_SECONDS)) {
                 Optional.ofNullable(file.nextRecord()).ifPresent(records::add);
             } catch (IOException notARecord) {
-                return new NotOurs();
+                return new ZoneAnswer.Rejected(Rcode.SERVFAIL);
             }
         }
         if (asked != Type.CNAME && records.size() == 1 && records.getFirst() instanceof CNAMERecord alias) {

@@ -139,10 +139,7 @@ final class Responder {
     private Message answer(Message query, ServerBlock block, Transport transport) {
         Record question = query.getQuestion();
         return switch (find(question.getName(), question.getType(), block)) {
-            case NotOurs _ ->
-                block.forwarder(question.getName(), forwarder)
-                        .forward(query, transport)
-                        .orElseGet(() -> reply(query, Rcode.SERVFAIL));
+            case NotOurs _ -> block.forward(query, transport, forwarder).orElseGet(() -> reply(query, Rcode.SERVFAIL));
             case NoName _ -> denied(query, Rcode.NXDOMAIN, question.getName());
             case NoData _ -> denied(query, Rcode.NOERROR, question.getName());
             case ZoneAnswer.Rejected rejected -> reply(query, rejected.code());
@@ -159,7 +156,9 @@ final class Responder {
 
     private Message found(Message query, Found found) {
         Message reply = ours(query, Rcode.NOERROR);
-        shuffled(found.records()).forEach(each -> reply.addRecord(each, Section.ANSWER));
+        // The first name of an address is its canonical one.
+        List<Record> records = query.getQuestion().getType() == Type.PTR ? found.records() : shuffled(found.records());
+        records.forEach(each -> reply.addRecord(each, Section.ANSWER));
         found.additional().forEach(each -> reply.addRecord(each, Section.ADDITIONAL));
         return withOptions(query, reply);
     }
@@ -198,7 +197,7 @@ final class Responder {
             if (next instanceof Found found) {
                 shuffled(found.records()).forEach(each -> reply.addRecord(each, Section.ANSWER));
             } else if (next instanceof NotOurs) {
-                addForeign(query, target, reply, transport, block.forwarder(target, forwarder));
+                addForeign(query, target, reply, transport, block);
             } else if (next instanceof NoName) {
                 reply.getHeader().setRcode(Rcode.NXDOMAIN);
             } else if (next instanceof ZoneAnswer.Rejected rejected) {
@@ -209,12 +208,11 @@ final class Responder {
         return withOptions(query, reply);
     }
 
-    private static void addForeign(
-            Message query, Name target, Message reply, Transport transport, Forwarder forwarder) {
+    private void addForeign(Message query, Name target, Message reply, Transport transport, ServerBlock block) {
         Message onward = new Message();
         onward.getHeader().setFlag(Flags.RD);
         onward.addRecord(Record.newRecord(target, query.getQuestion().getType(), DClass.IN), Section.QUESTION);
-        Optional<Message> answer = forwarder.forward(onward, transport);
+        Optional<Message> answer = block.forward(onward, transport, forwarder);
         if (answer.isEmpty()) {
             reply.getHeader().setRcode(Rcode.SERVFAIL);
             return;

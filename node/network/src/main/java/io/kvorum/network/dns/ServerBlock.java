@@ -2,7 +2,10 @@ package io.kvorum.network.dns;
 
 import io.kvorum.network.dns.ZoneAnswer.NotOurs;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
 
 /**
@@ -29,8 +32,13 @@ record ServerBlock(
         return new ServerBlock(zones, rewrites, added, some, forwards);
     }
 
-    /** A zone that is forwarded to dedicated servers, with exceptions. */
-    record Forwarding(Name zone, List<Name> exceptions, Forwarder servers) {
+    /**
+     * A zone that is forwarded, with exceptions.
+     *
+     * @param servers null for the host's name servers
+     */
+    record Forwarding(
+            Name zone, List<Name> exceptions, @Nullable Forwarder servers, boolean forcesTcp) {
         Forwarding {
             exceptions = List.copyOf(exceptions);
         }
@@ -72,12 +80,18 @@ record ServerBlock(
                 .orElseGet(NotOurs::new);
     }
 
-    /** @param usual for names without dedicated servers */
-    Forwarder forwarder(Name name, Forwarder usual) {
-        return forwards.stream()
-                .filter(each -> each.isFor(name))
-                .map(Forwarding::servers)
-                .findFirst()
-                .orElse(usual);
+    /**
+     * Returns empty if no server responded.
+     *
+     * @param usual for names without dedicated servers
+     */
+    Optional<Message> forward(Message query, Responder.Transport transport, Forwarder usual) {
+        for (Forwarding each : forwards) {
+            if (each.isFor(query.getQuestion().getName())) {
+                return Objects.requireNonNullElse(each.servers(), usual)
+                        .forward(query, each.forcesTcp() ? Responder.Transport.TCP : transport);
+            }
+        }
+        return usual.forward(query, transport);
     }
 }

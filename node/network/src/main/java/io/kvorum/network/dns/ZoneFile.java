@@ -47,6 +47,9 @@ final class ZoneFile implements CustomNames {
                 if (++count > MAX_RECORDS) {
                     throw new IllegalArgumentException("a zone may have at most %d records".formatted(MAX_RECORDS));
                 }
+                if (record.getType() == Type.DNAME) {
+                    throw new IllegalArgumentException("DNAME records are not supported");
+                }
                 if (record.getName().subdomain(zone)) {
                     records.computeIfAbsent(record.getName(), _ -> new ArrayList<>())
                             .add(record);
@@ -78,11 +81,20 @@ final class ZoneFile implements CustomNames {
                 return answer(
                         forAll.stream().map(record -> renamed(record, name)).toList(), type);
             }
-            if (records.containsKey(new Name(name, labels))) {
+            var parent = new Name(name, labels);
+            if (isDelegated(parent)) {
+                return new NoData();
+            }
+            if (records.containsKey(parent)) {
                 break; // A wildcard in a parent domain does not match names under this name.
             }
         }
         return fallsThrough ? new NotOurs() : new NoName();
+    }
+
+    private boolean isDelegated(Name name) {
+        return !name.equals(zone)
+                && records.getOrDefault(name, List.of()).stream().anyMatch(record -> record.getType() == Type.NS);
     }
 
     private static ZoneAnswer answer(List<Record> known, int type) {

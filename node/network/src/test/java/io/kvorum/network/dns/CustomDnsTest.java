@@ -113,7 +113,7 @@ class CustomDnsTest {
         assertThat(ask("nas.home.example", Type.AAAA).getRcode()).isEqualTo(Rcode.NOERROR);
         assertThat(ask("40.30.20.10.in-addr.arpa", Type.PTR).getSection(Section.ANSWER))
                 .extracting(Record::rdataToString)
-                .containsExactly("nas.home.example.");
+                .containsExactly("nas.home.example.", "nas.");
         assertThat(addresses("web.shop.svc.cluster.local")).containsExactly("10.43.0.7");
         assertThat(addresses("www.example.org")).containsExactly(FakeUpstreamServer.ANSWER);
     }
@@ -149,10 +149,10 @@ class CustomDnsTest {
         assertThat(branch.questions()).isEqualTo(1);
         assertThat(outside.questions()).isZero();
 
-        ask("www.public.corp.example", Type.A);
+        assertThat(ask("www.public.corp.example", Type.A).getRcode()).isEqualTo(Rcode.SERVFAIL);
         ask("www.example.org", Type.A);
         assertThat(branch.questions()).isEqualTo(1);
-        assertThat(outside.questions()).isEqualTo(2);
+        assertThat(outside.questions()).isOne();
     }
 
     @ParameterizedTest
