@@ -9,12 +9,16 @@ import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthRoleAddRequest;
 import io.etcd.jetcd.api.AuthRoleGrantPermissionRequest;
 import io.etcd.jetcd.api.AuthUserAddRequest;
+import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.DowngradeRequest;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.LeaseLeasesRequest;
+import io.etcd.jetcd.api.LeaseStatus;
 import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.MemberRemoveRequest;
 import io.etcd.jetcd.api.Permission;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
@@ -51,6 +55,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -399,5 +404,31 @@ class ApiTest {
                 .timeout(Duration.ofSeconds(20))
                 .build();
         return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    }
+
+    @Test
+    void leasesAreListedInTheOrderOfTheirExpiry() {
+        var leases = LeaseGrpc.newBlockingStub(channel);
+        List<Long> granted = Stream.of(30L, 10L, 20L)
+                .map(id -> leases.leaseGrant(LeaseGrantRequest.newBuilder()
+                                .setID(id)
+                                .setTTL(100)
+                                .build())
+                        .getID())
+                .toList();
+
+        assertThat(leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList())
+                .map(LeaseStatus::getID)
+                .isEqualTo(granted);
+    }
+
+    @Test
+    void removingTheOnlyMemberFailsWithEtcdsError() {
+        var request = MemberRemoveRequest.newBuilder()
+                .setID(ours.store().maintenance().self().value())
+                .build();
+
+        assertThatThrownBy(() -> ClusterGrpc.newBlockingStub(channel).memberRemove(request))
+                .hasMessageEndingWith("re-configuration failed due to not enough started members");
     }
 }

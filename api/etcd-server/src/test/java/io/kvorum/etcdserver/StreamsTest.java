@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
@@ -323,9 +324,29 @@ class StreamsTest {
         assertThat(answer.getResponsesList())
                 .extracting(each -> each.getResponseRange().getKvs(0).getValue())
                 .containsExactly(text("2"), text("1"));
+        assertThat(kv.txn(reading(newest).toBuilder()
+                                .addCompare(
+                                        Compare.newBuilder().setKey(text("a")).setVersion(1))
+                                .build())
+                        .getSucceeded())
+                .isFalse();
         assertThatThrownBy(() -> kv.txn(reading(
                         newest, newest.toBuilder().setSerializable(false).build())))
                 .hasMessage("UNAVAILABLE: etcdserver: no leader");
+    }
+
+    @Test
+    void aRequestWaitsForTheNextLeader() throws Exception {
+        log.loseLeader();
+        var read = KVGrpc.newFutureStub(channel)
+                .range(RangeRequest.newBuilder().setKey(text("a")).build());
+        log.awaitBarrier();
+
+        log.findLeader();
+
+        assertThat(read.get().getHeader().getRevision()).isOne();
+        assertThat(ours.server().metrics())
+                .contains("etcd_server_client_requests_total{client_api_version=\"unknown\",type=\"unary\"} 1");
     }
 
     private static TxnRequest reading(RangeRequest... ranges) {

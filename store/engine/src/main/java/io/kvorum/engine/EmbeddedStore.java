@@ -340,10 +340,14 @@ public final class EmbeddedStore implements Store {
         return transact(txn, null, authCheck);
     }
 
+    /** Runs a transaction that has no writes. */
+    public Revisioned<OperationResult.OfTxn> read(Operation.Txn txn, Consistency consistency) {
+        return answer(reads.read(Revision.ZERO, consistency, (at, reader, state) -> reader.txn(txn, at, state)));
+    }
+
     private Revisioned<OperationResult.OfTxn> transact(Operation.Txn txn, @Nullable Fence fence, AuthCheck authCheck) {
         if (fence == null && TxnWrites.areNone(txn)) {
-            return answer(reads.read(
-                    Revision.ZERO, Consistency.LINEARIZABLE, (at, reader, state) -> reader.txn(txn, at, state)));
+            return read(txn, Consistency.LINEARIZABLE);
         }
         if (txn.puts()) {
             quota.rejectWhenFull();

@@ -12,12 +12,20 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Pattern;
 
 /** Counts calls and their messages, by method. Thread-safe. */
 public final class CallMetrics extends ServerStreamTracer.Factory {
     /** The label for all unknown methods. Clients choose those names, so separate series could exhaust memory. */
     private static final String UNKNOWN = "unknown/unknown";
 
+    private static final Metadata.Key<String> API_VERSION =
+            Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** Clients choose the version too, so only a few values get a series. */
+    private static final Pattern KNOWN_VERSION = Pattern.compile("3\\.\\d");
+
+    private final Map<String, LongAdder> requests = new ConcurrentSkipListMap<>();
     private final Map<String, OfMethod> methods = new ConcurrentSkipListMap<>();
     private final LongAdder receivedBytes = new LongAdder();
     private final LongAdder sentBytes = new LongAdder();
@@ -76,7 +84,8 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String name, Metadata headers) {
-        return new Tracer();
+        String version = headers.get(API_VERSION);
+        return new Tracer(version != null && KNOWN_VERSION.matcher(version).matches() ? version : "unknown");
     }
 
     /** One call. */
@@ -84,12 +93,21 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
         private volatile OfMethod method = new OfMethod(MethodType.UNKNOWN);
         private boolean isKnown;
         private final long begun = System.nanoTime();
+        private final String apiVersion;
+
+        Tracer(String apiVersion) {
+            this.apiVersion = apiVersion;
+        }
 
         @Override
         public void serverCallStarted(ServerCallInfo<?, ?> call) {
             isKnown = true;
             method = countersOf(call.getMethodDescriptor());
             method.started.increment();
+            String type = method.type == MethodType.UNARY ? "unary" : "stream";
+            requests.computeIfAbsent(
+                            "client_api_version=\"" + apiVersion + "\",type=\"" + type + "\"", _ -> new LongAdder())
+                    .increment();
         }
 
         @Override
@@ -121,6 +139,11 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
             method.ended.incrementAndGet(status.getCode().value());
             method.handling.observeNanos(System.nanoTime() - begun);
         }
+    }
+
+    /** Returns the numbers of calls, by their Prometheus labels. */
+    Map<String, LongAdder> requests() {
+        return requests;
     }
 
     Map<String, OfMethod> methods() {

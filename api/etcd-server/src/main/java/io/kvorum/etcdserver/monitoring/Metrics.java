@@ -195,6 +195,10 @@ final class Metrics {
                 text.histogram("grpc_server_handling_seconds", labels(name, one), one.handling.snapshot());
             }
         });
+        text.family("etcd_server_client_requests_total", "Client calls, by the client's API version.", "counter");
+        sources.calls()
+                .requests()
+                .forEach((labels, count) -> text.line("etcd_server_client_requests_total", labels, count.sum()));
         text.counter(
                 "etcd_network_client_grpc_received_bytes_total",
                 "Bytes that gRPC clients sent to this member.",

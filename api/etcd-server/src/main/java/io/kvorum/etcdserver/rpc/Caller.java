@@ -19,8 +19,9 @@ import javax.net.ssl.SSLSession;
  *
  * @param token its auth token; empty for none
  * @param commonName of its client certificate; empty for none
+ * @param requiresLeader true if it wants an error instead of a wait while there is no leader
  */
-public record Caller(String token, String commonName) {
+public record Caller(String token, String commonName, boolean requiresLeader) {
     static final Context.Key<Caller> KEY = Context.key("caller");
 
     /** Set on a connection with a client certificate. */
@@ -56,7 +57,7 @@ public record Caller(String token, String commonName) {
             if (wantsLeader && !leader.hasLeader()) {
                 return reject(call, EtcdError.NO_LEADER);
             }
-            Caller caller = new Caller(token(headers), commonName == null ? "" : commonName);
+            Caller caller = new Caller(token(headers), commonName == null ? "" : commonName, wantsLeader);
             Context context = Context.current().withValue(KEY, caller);
             boolean isLed = wantsLeader && !call.getMethodDescriptor().getType().serverSendsOneMessage();
             return Contexts.interceptCall(

@@ -63,7 +63,15 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
             gate.pass().isRoot();
             // Apply other members' changes before checking whether this one is allowed.
             store.readBarrier();
-            store.members().remove(new MemberId(request.getID()));
+            var id = new MemberId(request.getID());
+            List<MemberId> voters = store.members().all().stream()
+                    .filter(member -> !member.isLearner())
+                    .map(ClusterMember::id)
+                    .toList();
+            if (voters.equals(List.of(id))) {
+                throw EtcdError.NOT_ENOUGH_MEMBERS.exception();
+            }
+            store.members().remove(id);
             return MemberRemoveResponse.newBuilder()
                     .setHeader(headers.bare())
                     .addAllMembers(members())

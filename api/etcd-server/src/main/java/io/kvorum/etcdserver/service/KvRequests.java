@@ -94,27 +94,12 @@ final class KvRequests {
         return txn(request, MAX_OPERATIONS);
     }
 
-    /** Returns true if the transaction only reads local data. Comparisons need a linearizable read by the store. */
+    /** Returns true if the transaction only reads local data. One that only compares needs a quorum, because clients check locks so. */
     static boolean isSerializable(TxnRequest request) {
-        return request.getCompareCount() == 0
+        return (request.getCompareCount() == 0 || request.getSuccessCount() + request.getFailureCount() > 0)
                 && Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
                         .allMatch(operation -> operation.hasRequestRange()
                                 && operation.getRequestRange().getSerializable());
-    }
-
-    /** Returns the range request at this revision, unless the request sets its own revision. */
-    static Operation.Range at(Operation.Range range, Revision revision) {
-        return range.at().equals(Revision.ZERO)
-                ? new Operation.Range(
-                        range.range(),
-                        revision,
-                        range.limit(),
-                        range.order(),
-                        range.target(),
-                        range.keysOnly(),
-                        range.countOnly(),
-                        range.filter())
-                : range;
     }
 
     private static Operation.Txn txn(TxnRequest request, int most) {

@@ -22,7 +22,6 @@ import io.kvorum.mvcc.Operation;
 import io.kvorum.mvcc.OperationResult;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Revisioned;
-import java.util.ArrayList;
 import java.util.List;
 
 /** etcd's KV service. Thread-safe; calls block. */
@@ -39,7 +38,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> caller) {
-        UnaryCalls.answer(caller, () -> {
+        UnaryCalls.answerAfterElection(caller, () -> {
             Operation.Range range = KvRequests.range(request);
             gate.pass().reads(range.range());
             Revisioned<OperationResult.OfRange> answered =
@@ -50,7 +49,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> caller) {
-        UnaryCalls.answer(caller, () -> {
+        UnaryCalls.answerAfterElection(caller, () -> {
             Revisioned<OperationResult.OfTxn> answered = run(alone(KvRequests.put(request)));
             OperationResult.OfPut put =
                     (OperationResult.OfPut) answered.answer().answers().getFirst();
@@ -60,7 +59,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> caller) {
-        UnaryCalls.answer(caller, () -> {
+        UnaryCalls.answerAfterElection(caller, () -> {
             Revisioned<OperationResult.OfTxn> answered = run(alone(KvRequests.delete(request)));
             OperationResult.OfDelete delete =
                     (OperationResult.OfDelete) answered.answer().answers().getFirst();
@@ -70,7 +69,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> caller) {
-        UnaryCalls.answer(caller, () -> {
+        UnaryCalls.answerAfterElection(caller, () -> {
             Operation.Txn txn = KvRequests.txn(request);
             Revisioned<OperationResult.OfTxn> answered =
                     KvRequests.isSerializable(request) ? readLocally(txn) : run(txn);
@@ -82,13 +81,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     /** Runs a read-only transaction on the local data. All its reads use the same revision. */
     private Revisioned<OperationResult.OfTxn> readLocally(Operation.Txn txn) {
         gate.pass().runs(txn);
-        Revision now = store.revision();
-        List<OperationResult> answers = new ArrayList<>();
-        for (Operation operation : txn.success()) {
-            Operation.Range range = KvRequests.at((Operation.Range) operation, now);
-            answers.add(store.range(range, Consistency.SERIALIZABLE).answer());
-        }
-        return new Revisioned<>(now, new OperationResult.OfTxn(true, answers));
+        return store.read(txn, Consistency.SERIALIZABLE);
     }
 
     private static Operation.Txn alone(Operation operation) {

@@ -46,7 +46,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> caller) {
-        UnaryCalls.answer(caller, () -> {
+        UnaryCalls.answerAfterElection(caller, () -> {
             if (request.getTTL() > MAX_SECONDS) {
                 throw EtcdError.LEASE_TOO_LONG.exception();
             }
@@ -69,7 +69,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> caller) {
-        UnaryCalls.answer(caller, () -> {
+        UnaryCalls.answerAfterElection(caller, () -> {
             LeaseId id = new LeaseId(request.getID());
             store.leases()
                     .revoke(id, gate.pass().isAuthenticated().writesKeysOf(id).allowance());

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -215,6 +217,18 @@ public final class LeaseExpiry implements AutoCloseable {
                         ? one
                         : one.until(now + TimeUnit.SECONDS.toNanos(one.ttlSeconds()), one.renewals()));
         return renewed != null && renewed.deadline() > now && !renewed.isEnding();
+    }
+
+    /** Returns the leases in the order of their deadlines. Those are read once, because renewals move them. */
+    List<LeaseId> byDeadline(Stream<LeaseId> leases) {
+        return leases.map(id -> new Look(
+                        Optional.ofNullable(running.get(id))
+                                .map(Running::deadline)
+                                .orElse(Long.MAX_VALUE),
+                        id))
+                .sorted()
+                .map(Look::id)
+                .toList();
     }
 
     /** The remaining TTL, rounded to seconds as in etcd; empty for an unknown lease. */

@@ -12,7 +12,6 @@ import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.Fence;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -146,11 +145,7 @@ public final class Leases {
 
     /** All leases, ordered by expiry time. */
     public List<LeaseId> all() {
-        return currentReplica.get().leases().stream()
-                .sorted(Comparator.comparingLong(
-                        lease -> clock.remainingSeconds(lease.id()).orElse(Long.MAX_VALUE)))
-                .map(Lease::id)
-                .toList();
+        return clock.byDeadline(currentReplica.get().leases().stream().map(Lease::id));
     }
 
     /** The keys attached to the lease. */

@@ -42,7 +42,7 @@ public final class FaultyLog extends SingleMemberLog {
         isLeaderSilent = true;
     }
 
-    /** Waits until a read barrier is requested from the unresponsive leader. */
+    /** Waits until a read barrier is requested from the unresponsive or lost leader. */
     public void awaitBarrier() throws InterruptedException {
         if (!barrierAsked.await(10, TimeUnit.SECONDS)) {
             throw new AssertionError("no read barrier was requested");
@@ -85,6 +85,7 @@ public final class FaultyLog extends SingleMemberLog {
             return awaitSilentLeader(deadline);
         }
         if (isLeaderless) {
+            barrierAsked.countDown();
             throw new LogUnavailable("there is no leader");
         }
         return super.readBarrier(deadline);
