@@ -184,10 +184,12 @@ check_change() {
   report=$(echo "$report" | sed "s|$stage/$service.service|$unit|g")
   print_findings
   has_finding 'error|blocked' || return 0
-  # A tool that starts the service itself may also write the unit itself, as it has before.
-  if { [ "${INSTALL_K3S_SKIP_START:-}" = true ] || [ "${INSTALL_K3S_SKIP_ENABLE:-}" = true ]; } && run_check "$new" "$unit" &&
-    ! has_finding 'error|blocked'; then
-    return 0
+  # A tool that starts the service itself completes its configuration later, and may also write the unit itself, as it has before.
+  if [ "${INSTALL_K3S_SKIP_START:-}" = true ] || [ "${INSTALL_K3S_SKIP_ENABLE:-}" = true ]; then
+    if ! is_running 2>/dev/null || { run_check "$new" "$unit" && ! has_finding 'error|blocked'; }; then
+      info "continuing, because this script does not start $service; correct the errors above before you start it"
+      return 0
+    fi
   fi
   fatal "$service was not changed; correct these findings or acknowledge the settings, then run this again"
 }

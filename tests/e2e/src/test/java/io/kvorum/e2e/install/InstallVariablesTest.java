@@ -174,6 +174,19 @@ final class InstallVariablesTest {
     }
 
     @Test
+    void aToolMayCompleteTheConfigurationOfAServiceThatDoesNotRun() throws IOException {
+        run(script("agent"), DASH).expectSuccess();
+        Files.writeString(directory.resolve("bin/k3s"), "#!/bin/sh\necho ok user; echo error no token; exit 1\n");
+        Shell again = script("agent --server https://shop:6443");
+        assertThat(run(again, DASH).expectFailure()).contains("was not changed");
+
+        Files.writeString(directory.resolve("path/systemctl"), "#!/bin/sh\n[ $1 != is-active ]\n");
+        run(again, DASH).expectSuccess();
+
+        assertThat(directory.resolve("units/k3s-agent.service")).content().contains("https://shop:6443");
+    }
+
+    @Test
     void aUserWhoInstalledWithSudoIsAdvisedToUseSudo() throws IOException {
         Path kubeconfig = Files.createFile(directory.resolve("k3s.yaml"));
         Path copy = directory.resolve("install.sh");

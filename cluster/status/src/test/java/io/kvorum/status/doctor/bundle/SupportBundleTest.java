@@ -104,4 +104,10 @@ class SupportBundleTest {
         Path log = Files.writeString(directory.resolve("log"), "token=" + "x".repeat(1 << 20) + "\nlast\n");
         assertThat(LogTail.ofFile(log)).isEqualTo("last\n");
     }
+
+    @Test
+    void aSentenceAboutAFlagStaysReadable() {
+        assertThat(new Redactor(List.of()).redact("--token is required, as in --token island"))
+                .isEqualTo("--token is required, as in --token [redacted]");
+    }
 }
