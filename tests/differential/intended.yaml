@@ -70,3 +70,16 @@ observations:
   reason: 'Kvorum keeps the reason, because a kubelet that starts from stored pods cannot tell it from one that it wrote before.'}
 - {name: '^pod_security_admission/baseline_container_checks: procMount$', source: 'https://kubernetes.io/docs/concepts/workloads/pods/user-namespaces/',
    reason: 'Since 1.35, the baseline standard allows an unmasked /proc in a user namespace.'}
+- {name: '^transports/bytes_around_responses: (indented for (curl|Wget|Mozilla)|/version$|application/yaml$)', source: docs/reference/known-limitations.md,
+  reason: Scripts that were written for Kvorum 1.0 match compact JSON.}
+- {name: '^query_options/writes: propagationPolicy=$', reason: Kvorum 1.0 reads the empty value as absent., source: the recorded response}
+- {name: '^query_options/exec_streams: stdout=(False|0)$', source: the recorded response,
+  reason: 'Both reject an exec without a stream, but with protocol v5, upstream upgrades the connection first.'}
+- {name: '^kubelet_monitoring/label_sets: \S+ container_pressure_', reason: 'With cgroup v1, upstream reports zeros and Kvorum nothing.',
+  source: docs/reference/metrics.md}
+- {name: '^kubelet_monitoring/label_sets: \S+ container_(cpu_load_|file_descriptors|sockets|tasks_state|ulimits_|memory_failures_|spec_cpu_shares)',
+  reason: Kvorum does not have these metrics., source: docs/reference/known-limitations.md}
+- {name: '^kubelet_monitoring/label_sets: \S+ (container_spec_memory_(reservation|swap)_|(container|pod)_swap_|prober_probe_duration_)',
+  reason: Kvorum does not have these metrics., source: docs/reference/known-limitations.md}
+- {name: '^kubelet_monitoring/summary_fields: (node\.systemContainers|node\.swap|pod\.containers\.swap|.*\.io$|.*\.psi\.)',
+  reason: Kvorum does not have these fields., source: docs/reference/known-limitations.md}

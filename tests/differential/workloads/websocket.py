@@ -37,7 +37,8 @@ class WebSocket:
         self._connection.close()
 
     def send(self, payload, kind=BINARY):
-        length = bytes([0x80 | len(payload)]) if len(payload) < 126 else b"\xfe" + struct.pack(">H", len(payload))
+        size = len(payload)
+        length = bytes([0x80 | size]) if size < 126 else struct.pack(">BH", 0xfe, size) if size < 1 << 16 else struct.pack(">BQ", 0xff, size)
         self._socket.sendall(bytes([0x80 | kind]) + length + bytes(4) + payload)  # a mask of zeros leaves the payload unchanged
 
     def messages(self):

@@ -118,7 +118,7 @@ def pending_pod_follows_its_partner(c):
     c.observe("alone", place(c, "web", affinity("podAffinity", term(role="db"))))
     place(c, "db", on=1, labels={"role": "db"})
     c.observe("node", node_of(c, "web"))
-    c.observe("condition", condition(c.get("Pod", "web"), "PodScheduled"))
+    c.observe("condition", condition(c.wait_for("Pod", "web", lambda pod: at(pod, "status.startTime")), "PodScheduled"))
 
 
 @scenario

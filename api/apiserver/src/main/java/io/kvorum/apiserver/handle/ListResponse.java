@@ -75,7 +75,8 @@ final class ListResponse {
             }
             writer.write(items.get(i), out);
         }
-        out.write(empty.substring(itemsAt).getBytes(StandardCharsets.UTF_8));
+        String lineBreak = isPretty && !items.isEmpty() ? "\n  " : "";
+        out.write((lineBreak + empty.substring(itemsAt)).getBytes(StandardCharsets.UTF_8));
         if (!isPretty) {
             out.write('\n');
         }
@@ -83,7 +84,9 @@ final class ListResponse {
     }
 
     private static byte[] indented(byte[] item) {
-        return (" " + new String(item, StandardCharsets.UTF_8).replace("\n", "\n  ")).getBytes(StandardCharsets.UTF_8);
+        return ("\n" + new String(item, StandardCharsets.UTF_8))
+                .replace("\n", "\n    ")
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     private OutputStream open() throws IOException {

@@ -17,10 +17,10 @@ final class LogParameters {
         atLeast(call, "tailLines", 0, causes);
         atLeast(call, "limitBytes", 1, causes);
         String sinceTime = call.parameter("sinceTime");
-        if (!sinceTime.isEmpty()) {
+        if (isSet(sinceTime)) {
             checkTime(sinceTime);
         }
-        if (!sinceTime.isEmpty() && call.number("sinceSeconds").isPresent()) {
+        if (isSet(sinceTime) && call.number("sinceSeconds").isPresent()) {
             causes.add(new Cause(
                     "FieldValueForbidden",
                     "Forbidden: at most one of `sinceTime` or `sinceSeconds` may be specified",
@@ -31,6 +31,11 @@ final class LogParameters {
         if (!causes.isEmpty()) {
             throw ApiException.invalid("PodLogOptions", "", call.info().name(), causes);
         }
+    }
+
+    /** Generated clients send these two values for a time that is not set. */
+    private static boolean isSet(String time) {
+        return !time.isEmpty() && !time.equals("null");
     }
 
     private static void atLeast(ResourceRequest call, String name, long least, List<Cause> causes) {

@@ -122,7 +122,7 @@ final class ResponseWriter {
                 || call.exchange()
                         .query()
                         .first("pretty")
-                        .filter(value -> value.matches("|1|t|T|true|True|TRUE"))
+                        .filter(value -> value.matches("1|t|T|true|True|TRUE"))
                         .isPresent();
     }
 

@@ -3,16 +3,23 @@ package io.kvorum.apimachinery.codec;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.model.Bytes;
 import java.util.List;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.Separators;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Serializes objects as compact UTF-8 JSON, with kind, apiVersion and metadata first. Thread-safe. */
 public final class JsonText {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
-    private static final ObjectWriter PRETTY = MAPPER.writer().with(SerializationFeature.INDENT_OUTPUT);
+    private static final ObjectWriter PRETTY = MAPPER.writer()
+            .with(new DefaultPrettyPrinter(Separators.createDefaultInstance()
+                            .withObjectNameValueSpacing(Separators.Spacing.AFTER)
+                            .withObjectEmptySeparator("")
+                            .withArrayEmptySeparator(""))
+                    .withArrayIndenter(new DefaultIndenter("  ", "\n")));
     private static final List<String> FIRST = List.of("kind", "apiVersion", "metadata");
 
     private JsonText() {}
@@ -26,7 +33,7 @@ public final class JsonText {
         return Bytes.wrap(bytes(object));
     }
 
-    /** Returns indented JSON. */
+    /** Returns JSON with upstream's indentation, which shell scripts match. */
     public static byte[] pretty(ObjectNode object) {
         return PRETTY.writeValueAsBytes(ordered(object));
     }

@@ -8,7 +8,6 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -36,7 +35,7 @@ public record PodFields(
             case "metadata.namespace" -> Optional.of(metadata.getNamespace());
             case "metadata.uid" -> Optional.of(metadata.getUid());
             case "metadata.labels" -> Optional.of(quotedPairs(metadata.getLabels()));
-            case "metadata.annotations" -> Optional.of(quotedPairs(annotations()));
+            case "metadata.annotations" -> Optional.of(quotedPairs(PodSource.annotations(pod)));
             case "spec.nodeName" -> Optional.ofNullable(pod.getSpec().getNodeName());
             case "spec.serviceAccountName" ->
                 Optional.of(Optional.ofNullable(pod.getSpec().getServiceAccountName())
@@ -47,21 +46,8 @@ public record PodFields(
             case "status.podIPs" -> Optional.of(String.join(",", podAddresses));
             default ->
                 subscript(path, "metadata.labels", metadata.getLabels())
-                        .or(() -> subscript(path, "metadata.annotations", annotations()));
+                        .or(() -> subscript(path, "metadata.annotations", PodSource.annotations(pod)));
         };
-    }
-
-    /**
-     * Returns the pod's annotations, including the two that a kubelet adds to its own copy of a pod. The creation time stays the same
-     * across kubelet restarts.
-     */
-    private Map<String, String> annotations() {
-        Map<String, String> annotations =
-                new TreeMap<>(Objects.requireNonNullElse(pod.getMetadata().getAnnotations(), Map.of()));
-        annotations.putIfAbsent("kubernetes.io/config.source", "api");
-        Optional.ofNullable(pod.getMetadata().getCreationTimestamp())
-                .ifPresent(time -> annotations.putIfAbsent("kubernetes.io/config.seen", time));
-        return annotations;
     }
 
     private static Optional<String> subscript(String path, String name, @Nullable Map<String, String> values) {

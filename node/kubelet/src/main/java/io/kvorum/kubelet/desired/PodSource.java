@@ -4,6 +4,9 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /** Distinguishes static pods from pods of the API server. Pure. */
 public final class PodSource {
@@ -28,5 +31,15 @@ public final class PodSource {
     public static boolean isFile(Pod pod) {
         Map<String, String> annotations = pod.getMetadata().getAnnotations();
         return annotations != null && "file".equals(annotations.get(SOURCE));
+    }
+
+    /** Returns the pod's annotations, with those that a kubelet adds to its own copy. The creation time stays the same across restarts. */
+    public static Map<String, String> annotations(Pod pod) {
+        Map<String, String> annotations =
+                new TreeMap<>(Objects.requireNonNullElse(pod.getMetadata().getAnnotations(), Map.of()));
+        annotations.putIfAbsent(SOURCE, "api");
+        Optional.ofNullable(pod.getMetadata().getCreationTimestamp())
+                .ifPresent(time -> annotations.putIfAbsent("kubernetes.io/config.seen", time));
+        return annotations;
     }
 }

@@ -21,6 +21,7 @@ import io.kvorum.http.QueryParameters;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.config.KubeletOptions;
 import io.kvorum.kubelet.csi.CsiVolumeStatistics;
+import io.kvorum.kubelet.desired.PodSource;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.HostInfo;
 import io.kvorum.kubelet.meter.KubeletMeters;
@@ -166,11 +167,7 @@ public final class KubeletEndpoint implements Endpoint {
                 case "exec" -> exec(exchange, path);
                 case "attach" -> attach(exchange, path);
                 case "portForward" -> portForward(exchange, path);
-                case "stats" ->
-                    exchange.respond(
-                            200,
-                            "application/json",
-                            bytes(summary.at(clock.instant()).toString()));
+                case "stats" -> stats(exchange, path);
                 case "configz" ->
                     exchange.respond(
                             200,
@@ -190,6 +187,15 @@ public final class KubeletEndpoint implements Endpoint {
                 throw malformed;
             }
             text(exchange, 400, String.valueOf(malformed.getMessage()));
+        }
+    }
+
+    private void stats(Exchange exchange, List<String> path) throws IOException {
+        if (path.size() == 1 || path.get(1).equals("summary")) {
+            exchange.respond(
+                    200, "application/json", bytes(summary.at(clock.instant()).toString()));
+        } else {
+            text(exchange, 404, "404 page not found");
         }
     }
 
@@ -245,7 +251,13 @@ public final class KubeletEndpoint implements Endpoint {
                 .asJson(new PodListBuilder()
                         .withNewMetadata()
                         .endMetadata()
-                        .withItems(pods.get())
+                        .withItems(pods.get().stream()
+                                .map(pod -> pod.edit()
+                                        .editMetadata()
+                                        .withAnnotations(PodSource.annotations(pod))
+                                        .endMetadata()
+                                        .build())
+                                .toList())
                         .build());
     }
 

@@ -19,7 +19,9 @@ record LogRequest(
         Optional<Instant> since = query.first("sinceSeconds")
                 .map(Long::parseLong)
                 .map(now::minusSeconds)
-                .or(() -> query.first("sinceTime").map(text -> time(text)));
+                .or(() -> query.first("sinceTime")
+                        .filter(text -> !text.matches("|null"))
+                        .map(text -> time(text)));
         return new LogRequest(
                 query.flag("follow"),
                 query.flag("previous"),

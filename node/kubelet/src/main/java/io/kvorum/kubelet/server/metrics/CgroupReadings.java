@@ -36,7 +36,10 @@ final class CgroupReadings {
         } else {
             ofSeparate(path, found);
         }
-        Optional.ofNullable(found.get("container_processes")).ifPresent(tasks -> found.put("container_threads", tasks));
+        Long threads = number(path, "pids", "pids.current");
+        put(found, "container_threads", threads, 1);
+        put(found, "container_processes", threads, 1);
+        put(found, "container_threads_max", number(path, "pids", "pids.max"), 1);
         return found;
     }
 
@@ -54,12 +57,13 @@ final class CgroupReadings {
         put(found, "container_spec_memory_limit_bytes", limit(number(path, "", "memory.max")), 1);
         usage(number(path, "", "memory.current"), memory.get("inactive_file"), found);
         put(found, "container_memory_max_usage_bytes", number(path, "", "memory.peak"), 1);
-        put(
-                found,
-                "container_oom_events_total",
-                pairs(path, "", "memory.events").get("oom_kill"),
-                1);
-        put(found, "container_processes", number(path, "", "pids.current"), 1);
+        Map<String, Long> events = pairs(path, "", "memory.events");
+        put(found, "container_oom_events_total", events.get("oom_kill"), 1);
+        put(found, "container_memory_failcnt", events.get("max"), 1);
+        put(found, "container_memory_mapped_file", memory.get("file_mapped"), 1);
+        put(found, "container_memory_kernel_usage", memory.get("kernel"), 1);
+        put(found, "container_memory_total_active_file_bytes", memory.get("active_file"), 1);
+        pressure(path, found);
         String[] quota = read(path, "", "cpu.max").strip().split(" ");
         quota(parsed(quota[0]), parsed(quota[quota.length - 1]), found);
     }
@@ -84,8 +88,33 @@ final class CgroupReadings {
                 "container_oom_events_total",
                 pairs(path, "memory", "memory.oom_control").get("oom_kill"),
                 1);
-        put(found, "container_processes", number(path, "pids", "pids.current"), 1);
+        put(found, "container_memory_failcnt", number(path, "memory", "memory.failcnt"), 1);
+        put(found, "container_memory_mapped_file", memory.get("total_mapped_file"), 1);
+        put(found, "container_memory_kernel_usage", number(path, "memory", "memory.kmem.usage_in_bytes"), 1);
+        put(found, "container_memory_total_active_file_bytes", memory.get("total_active_file"), 1);
         quota(number(path, "cpu", "cpu.cfs_quota_us"), number(path, "cpu", "cpu.cfs_period_us"), found);
+    }
+
+    private void pressure(String path, SortedMap<String, Double> found) {
+        for (String resource : List.of("cpu", "io", "memory")) {
+            read(path, "", resource + ".pressure")
+                    .lines()
+                    .forEach(line -> put(
+                            found,
+                            "container_pressure_%s_%s_seconds_total"
+                                    .formatted(resource, line.startsWith("some") ? "waiting" : "stalled"),
+                            parsed(line.substring(line.lastIndexOf('=') + 1)),
+                            MICRO));
+        }
+    }
+
+    /** Returns the fields of {@code /stats/summary} that count page faults. */
+    SortedMap<String, Double> pageFaults(String path) {
+        Map<String, Long> memory = pairs(path, "memory", "memory.stat");
+        SortedMap<String, Double> found = new TreeMap<>();
+        put(found, "pageFaults", memory.get(unified ? "pgfault" : "total_pgfault"), 1);
+        put(found, "majorPageFaults", memory.get(unified ? "pgmajfault" : "total_pgmajfault"), 1);
+        return found;
     }
 
     private static void periods(Map<String, Long> cpu, SortedMap<String, Double> found) {
@@ -100,6 +129,7 @@ final class CgroupReadings {
 
     private static void usage(@Nullable Long used, @Nullable Long inactive, SortedMap<String, Double> found) {
         put(found, "container_memory_usage_bytes", used, 1);
+        put(found, "container_memory_total_inactive_file_bytes", inactive, 1);
         if (used != null) {
             long idle = inactive == null ? 0 : inactive;
             put(found, "container_memory_working_set_bytes", Math.max(0, used - idle), 1);

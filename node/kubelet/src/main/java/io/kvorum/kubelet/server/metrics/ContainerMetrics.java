@@ -26,6 +26,8 @@ import java.util.function.Supplier;
 /** The samples of {@code /metrics/cadvisor} that Kubernetes dashboards use. Thread-safe. */
 public final class ContainerMetrics {
 
+    private static final String CPU_USAGE = "container_cpu_usage_seconds_total";
+
     private final CriClient cri;
     private final Path rootDirectory;
     private final CgroupDriver driver;
@@ -59,7 +61,7 @@ public final class ContainerMetrics {
             }
             String cgroup = places.of(ref.get(), container.getId());
             SortedMap<String, String> labels = labels(ref.get(), container, cgroup);
-            cgroups.of(cgroup).forEach((name, value) -> text.add(name, labels, value));
+            addCgroup(cgroup, labels, text);
             for (DiskReadings disk : cgroups.disks(cgroup)) {
                 SortedMap<String, String> ofDisk = new TreeMap<>(labels);
                 ofDisk.put("device", devices.getOrDefault(disk.device(), disk.device()));
@@ -73,7 +75,7 @@ public final class ContainerMetrics {
                 String podCgroup = cgroup.substring(0, Math.max(1, cgroup.lastIndexOf('/')));
                 ofPod.put("id", podCgroup);
                 if (!podCgroup.equals("/")) {
-                    cgroups.of(podCgroup).forEach((name, value) -> text.add(name, ofPod, value));
+                    addCgroup(podCgroup, ofPod, text);
                 }
                 // Upstream attributes the network to the sandbox, which has an image and a name, but no container
                 // label.
@@ -84,13 +86,24 @@ public final class ContainerMetrics {
         return text.toString();
     }
 
+    private void addCgroup(String cgroup, SortedMap<String, String> labels, MetricsText text) {
+        cgroups.of(cgroup)
+                .forEach((name, value) -> text.add(name, name.equals(CPU_USAGE) ? ofAllCpus(labels) : labels, value));
+    }
+
+    private static SortedMap<String, String> ofAllCpus(SortedMap<String, String> labels) {
+        SortedMap<String, String> all = new TreeMap<>(labels);
+        all.put("cpu", "total");
+        return all;
+    }
+
     /** Adds the samples of the root cgroup, which cluster dashboards sum. */
     private void machine(MetricsText text) {
         SortedMap<String, String> root = new TreeMap<>(Map.of("id", "/"));
         long usedBytes = machine.memoryBytes() - machine.memoryAvailableBytes();
         text.add("machine_cpu_cores", new TreeMap<>(), machine.processors())
                 .add("machine_memory_bytes", new TreeMap<>(), machine.memoryBytes())
-                .add("container_cpu_usage_seconds_total", root, machine.busyNanos() / 1e9)
+                .add(CPU_USAGE, ofAllCpus(root), machine.busyNanos() / 1e9)
                 .add("container_memory_usage_bytes", root, usedBytes)
                 .add("container_memory_working_set_bytes", root, usedBytes);
         SortedMap<String, String> disk = new TreeMap<>(root);

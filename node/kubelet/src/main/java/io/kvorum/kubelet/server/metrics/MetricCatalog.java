@@ -145,6 +145,30 @@ final class MetricCatalog {
                 gauge("container_memory_working_set_bytes", "Memory in use, without inactive file pages."),
                 gauge("container_memory_rss", "Anonymous memory, in bytes."),
                 gauge("container_memory_cache", "Page cache, in bytes."),
+                gauge("container_memory_mapped_file", "Mapped files, in bytes."),
+                gauge("container_memory_kernel_usage", "Kernel memory, in bytes."),
+                gauge("container_memory_total_active_file_bytes", "Active pages of the page cache."),
+                gauge("container_memory_total_inactive_file_bytes", "Inactive pages of the page cache."),
+                counter("container_memory_failcnt", "Times that the memory limit was reached."),
+                gauge("container_threads_max", "Limit of threads; 0 for none."),
+                counter(
+                        "container_pressure_cpu_waiting_seconds_total",
+                        "Time for which a task waited for a CPU; needs cgroup v2."),
+                counter(
+                        "container_pressure_cpu_stalled_seconds_total",
+                        "Time for which all tasks waited for a CPU; needs cgroup v2."),
+                counter(
+                        "container_pressure_io_waiting_seconds_total",
+                        "Time for which a task waited for I/O; needs cgroup v2."),
+                counter(
+                        "container_pressure_io_stalled_seconds_total",
+                        "Time for which all tasks waited for I/O; needs cgroup v2."),
+                counter(
+                        "container_pressure_memory_waiting_seconds_total",
+                        "Time for which a task waited for memory; needs cgroup v2."),
+                counter(
+                        "container_pressure_memory_stalled_seconds_total",
+                        "Time for which all tasks waited for memory; needs cgroup v2."),
                 gauge("container_memory_swap", "Swap in use, in bytes."),
                 counter("container_oom_events_total", "Processes killed for lack of memory."));
     }

@@ -115,11 +115,13 @@ public final class StatsSummary {
         node.put("nodeName", nodeName).put("startTime", now.minus(uptime).toString());
         processor(node, NODE, machine.busyNanos(), uptime, now);
         long used = machine.memoryBytes() - machine.memoryAvailableBytes();
-        node.putObject("memory")
+        ObjectNode memory = node.putObject("memory")
                 .put("time", now.toString())
                 .put("availableBytes", machine.memoryAvailableBytes())
                 .put("usageBytes", used)
                 .put("workingSetBytes", used);
+        put(memory, "rssBytes", cgroups.of("/").get("container_memory_rss"));
+        cgroups.pageFaults("/").forEach((name, count) -> put(memory, name, count));
         List<NetworkReadings> interfaces = ContainerCgroups.network(Path.of("/proc/self/net/dev")).stream()
                 .filter(each -> !each.device().startsWith("veth")) // Each belongs to a pod, which reports it itself.
                 .toList();
@@ -132,6 +134,7 @@ public final class StatsSummary {
                 .findFirst()
                 .ifPresent(usage -> images.put("usedBytes", usage.getUsedBytes().getValue())
                         .put("inodesUsed", usage.getInodesUsed().getValue()));
+        runtime.set("containerFs", images);
         node.putObject("rlimit")
                 .put("time", now.toString())
                 .put("maxpid", machine.largestPid())
@@ -159,6 +162,21 @@ public final class StatsSummary {
         put(memory, "usageBytes", readings.get("container_memory_usage_bytes"));
         put(memory, "workingSetBytes", readings.get("container_memory_working_set_bytes"));
         put(memory, "rssBytes", readings.get("container_memory_rss"));
+        cgroups.pageFaults(cgroup).forEach((name, count) -> put(memory, name, count));
+        long limit =
+                readings.getOrDefault("container_spec_memory_limit_bytes", 0.0).longValue();
+        if (limit > 0) {
+            memory.put(
+                    "availableBytes",
+                    Math.max(0, limit - memory.path("workingSetBytes").asLong(0)));
+        }
+        put(
+                entry.putObject("swap").put("time", now.toString()),
+                "swapUsageBytes",
+                readings.get("container_memory_swap"));
+        if (entry.has("podRef")) {
+            put(entry.putObject("process_stats"), "process_count", readings.get("container_processes"));
+        }
     }
 
     private static void put(ObjectNode target, String name, @Nullable Double value) {
