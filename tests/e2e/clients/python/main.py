@@ -4,11 +4,12 @@ import signal
 import sys
 import traceback
 
-from kubernetes import client, config, dynamic, watch
+from kubernetes import __version__, client, config, dynamic, watch
 from kubernetes.stream import portforward, stream
 
 NAMESPACE = "default"
-NAME = "python-client"
+RELEASE = int(__version__.split(".")[0])
+NAME = f"python-client-{RELEASE}"
 DEADLINE_SECONDS = 60
 
 
@@ -34,6 +35,21 @@ def patches_in_each_format(core):
     )
     expect(patched.data, {"applied": "yes", "merged": "no"})
     core.delete_namespaced_config_map(NAME, NAMESPACE)
+
+
+def orphans_dependents(core):
+    owner = core.create_namespaced_secret(NAMESPACE, {"metadata": {"name": NAME}}).metadata
+    reference = {"apiVersion": "v1", "kind": "Secret", "name": NAME, "uid": owner.uid}
+    core.create_namespaced_secret(NAMESPACE, {"metadata": {"name": f"{NAME}-kept", "ownerReferences": [reference]}})
+    core.delete_namespaced_secret(NAME, NAMESPACE, orphan_dependents=True)
+    for event in watch.Watch().stream(core.list_namespaced_secret, NAMESPACE, field_selector=f"metadata.name={NAME}-kept"):
+        if not event["object"].metadata.owner_references:
+            break
+
+
+def runs_a_command(core):
+    output = stream(core.connect_get_namespaced_pod_exec, NAME, NAMESPACE, command=["echo", "sold"], stdout=True, stdin=False, tty=False)
+    expect(output, "sold\n")
 
 
 def starts_a_pod(core):
@@ -104,11 +120,14 @@ def main():
     core = client.CoreV1Api()
     signal.signal(signal.SIGALRM, too_late)
     failed = 0
+    # Debian's release can neither select a patch format nor close the input.
+    newer = (patches_in_each_format, runs_a_command_that_reads_its_input_to_the_end) if RELEASE >= 37 else ()
     for check in (
         discovers_resources,
-        patches_in_each_format,
+        orphans_dependents,
         starts_a_pod,
-        runs_a_command_that_reads_its_input_to_the_end,
+        runs_a_command,
+        *newer,
         forwards_a_port,
         follows_the_log,
         sees_the_pod_go,

@@ -47,7 +47,7 @@ class ForeignClientsTest {
     @BeforeAll
     static void start() throws IOException {
         Map<String, Future<Shell.Outcome>> installations = new TreeMap<>();
-        for (String language : List.of("go", "node", "python")) {
+        for (String language : List.of("go", "node", "python", "debian-python", "debian-ruby")) {
             installations.put(language, BESIDE_EACH_OTHER.submit(() -> client("install", language, INSTALL_LIMIT)));
         }
         server = OneServer.start(lab);
@@ -71,7 +71,7 @@ class ForeignClientsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"go", "node", "python"})
+    @ValueSource(strings = {"go", "node", "python", "debian-python", "debian-ruby"})
     void clientWorksWithItsDefaultSettings(String language) throws Exception {
         Shell.Outcome outcome = CLIENTS.get(language).get();
         assumeTrue(outcome.exitCode() != SKIPPED, () -> outcome.err().strip());
