@@ -1,5 +1,7 @@
 package io.kvorum.e2e.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.ResultTable;
 import java.io.IOException;
@@ -25,6 +27,7 @@ class BackupBenchmark {
     private static final int RUNS = Integer.getInteger("site.runs", 3);
     private static final String ONLY = System.getProperty("site.only", "");
     private static final List<String> HOSTS = List.of("h1", "h2", "h3");
+    private static final int SITES = 1000;
     private static final String DISK = "/var/lib/disk";
     private static final String PLAIN = "/var/lib/plain";
     private static final String ASIDE = BackupSite.DATA + "/files";
@@ -42,7 +45,9 @@ class BackupBenchmark {
         s3 = S3Server.start(site, "h4");
         site.run("mkdir " + DISK);
         HOSTS.forEach(host -> site.configure(
-                host, "token: shop\n" + s3.configuration().replace(S3Server.TARGET, S3Server.TARGET + ", " + DISK)));
+                host,
+                "site-name: shop\ntoken: shop\n"
+                        + s3.configuration().replace(S3Server.TARGET, S3Server.TARGET + ", " + DISK)));
         site.cluster.form(HOSTS);
         site.startPod("shop", "h1", "busybox:1", "while sleep 1; do date >>/data/log; done", "data");
         table.remark("`./dev bench backup`; see the [method](../README.md#backups).\n");
@@ -52,6 +57,9 @@ class BackupBenchmark {
         compare("1 GB to a directory on another host", 1, DISK, "h2");
         compare("10 GB to a directory", 10, DISK, "h1");
         compare("1 GB to S3", 1, S3Server.TARGET, "h1");
+        if (isSelected("site list")) {
+            listSites();
+        }
         if (isSelected("restore")) {
             restoreSite();
         }
@@ -106,6 +114,24 @@ class BackupBenchmark {
                 memory / 1_000_000,
                 plainMemory / 1_000_000,
                 raftTerm() - term));
+    }
+
+    /** Copies this site's summary into the layout that needs the most requests. */
+    private void listSites() {
+        site.await("h1", "%s/shop/sites/shop/summary.json -o /run/summary".formatted(s3.curl()));
+        site.run("""
+      for name in $(seq -f shop-%%g %d); do
+        sed "s/\\"shop\\"/\\"$name\\"/" /run/summary | %s/all/$name/backups/sites/$name/summary.json -X PUT --data-binary @-
+      done
+      """.formatted(SITES, s3.curl()));
+        for (int run = 0; run < RUNS; run++) {
+            long start = System.nanoTime();
+            String listed = site.run("k3s site list s3://site/all");
+            table.add(
+                    "`k3s site list` with %d sites in S3".formatted(SITES),
+                    Duration.ofNanos(System.nanoTime() - start));
+            assertThat(listed).hasLineCount(SITES + 1).doesNotContain("invalid");
+        }
     }
 
     private void restoreSite() {

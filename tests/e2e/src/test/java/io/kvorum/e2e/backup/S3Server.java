@@ -29,17 +29,21 @@ record S3Server(String endpoint) {
                         ("cd /var/lib/rancher; %s exec %s server -dir=. -ip=%s -s3 -volume.max=100 -master.volumeSizeLimitMB=500"
                                         + " -filer.localSocket=/run/filer.sock -s3.localSocket=/run/s3.sock")
                                 .formatted(CREDENTIALS, weed, address)));
-        String put =
-                "curl -sf -m 20 --aws-sigv4 aws:amz:us-east-1:s3 -u shop:shop-secret -H x-amz-content-sha256:UNSIGNED-PAYLOAD -X PUT http://"
-                        + address + ":8333/site";
+        var server = new S3Server(address + ":8333");
         Await.until(
                 "the bucket",
                 BackupSite.LIMIT,
-                () -> site.attempt(host, put + " || true; " + put + "/ready -d yes")
+                () -> site.attempt(host, "%1$s -X PUT || true; %1$s/ready -X PUT -d yes".formatted(server.curl()))
                                 .exitCode()
                         == 0,
                 () -> site.lab.log(host, "s3"));
-        return new S3Server(address + ":8333");
+        return server;
+    }
+
+    /** Returns a command that ends with the bucket's URL. */
+    String curl() {
+        return "curl -sf -m 20 --aws-sigv4 aws:amz:us-east-1:s3 -u shop:shop-secret -H x-amz-content-sha256:UNSIGNED-PAYLOAD http://%s/site"
+                .formatted(endpoint);
     }
 
     String configuration() {
