@@ -149,6 +149,8 @@ run_check() { # BINARY UNIT
     echo "$report" | grep -Eq '^(ok|missing) '
 }
 
+starts_service() { [ "${INSTALL_K3S_SKIP_START:-}" != true ] && [ "${INSTALL_K3S_SKIP_ENABLE:-}" != true ]; }
+
 has_finding() { echo "$report" | grep -Eq "^($1) "; }
 
 # A host with findings may still run a server.
@@ -182,14 +184,13 @@ check_change() {
   fi
   is_checked=true
   report=$(echo "$report" | sed "s|$stage/$service.service|$unit|g")
+  # A tool that starts the service itself completes its configuration later, and may also write the unit itself, as it has before.
+  starts_service || report=$(echo "$report" | sed -E '/^error .* --(server|token) is required/d')
   print_findings
   has_finding 'error|blocked' || return 0
-  # A tool that starts the service itself completes its configuration later, and may also write the unit itself, as it has before.
-  if [ "${INSTALL_K3S_SKIP_START:-}" = true ] || [ "${INSTALL_K3S_SKIP_ENABLE:-}" = true ]; then
-    if ! is_running 2>/dev/null || { run_check "$new" "$unit" && ! has_finding 'error|blocked'; }; then
-      info "continuing, because this script does not start $service; correct the errors above before you start it"
-      return 0
-    fi
+  if ! starts_service && { ! is_running 2>/dev/null || { run_check "$new" "$unit" && ! has_finding 'error|blocked'; }; }; then
+    info "continuing, because this script does not start $service; correct the errors above before you start it"
+    return 0
   fi
   fatal "$service was not changed; correct these findings or acknowledge the settings, then run this again"
 }
@@ -234,7 +235,7 @@ decide_command() {
     *) fatal "K3S_URL must start with https://, but is $K3S_URL" ;;
   esac
   if [ "$command" = agent ] && [ -z "${K3S_URL:-}" ] && ! has_flag --server -s "$@" && [ ! -e /etc/rancher/k3s/config.yaml ] &&
-    [ ! -d /etc/rancher/k3s/config.yaml.d ] && [ "${INSTALL_K3S_SKIP_START:-}" != true ] && [ "${INSTALL_K3S_SKIP_ENABLE:-}" != true ]; then
+    [ ! -d /etc/rancher/k3s/config.yaml.d ] && starts_service; then
     fatal "an agent needs a server: set K3S_URL, or pass --server https://HOST:6443"
   fi
   hide_secrets "$@"

@@ -48,13 +48,7 @@ final class ProvisioningToolsTest {
             sed -i 's|^ExecStart=.*|ExecStart=/usr/local/bin/k3s --debug --data-dir /var/lib/rancher/k3s server --disable traefik|' /etc/systemd/system/k3s.service
             systemctl daemon-reload; systemctl enable --now k3s
             """);
-        String token =
-                hosts.root("h1", "cat /var/lib/rancher/k3s/server/node-token").strip();
-        hosts.root("h2", """
-            INSTALL_K3S_SKIP_START=true INSTALL_K3S_EXEC='agent --server %s' %s
-            echo K3S_TOKEN=%s >>/etc/systemd/system/k3s-agent.service.env
-            systemctl daemon-reload; systemctl enable --now k3s-agent
-            """.formatted(hosts.lab().url("h1"), INSTALL, token));
+        configureAgent();
 
         hosts.awaitReady("h1", "k3s kubectl get nodes", "h2");
         assertThat(hosts.root("h1", "k3s kubectl get nodes -l node-role.kubernetes.io/control-plane=true -o name"))
@@ -62,8 +56,27 @@ final class ProvisioningToolsTest {
         assertThat(hosts.root("h1", "cat /etc/rancher/k3s/k3s.yaml")).contains("server: https://127.0.0.1:6443");
     }
 
+    private static void configureAgent() {
+        String token =
+                hosts.root("h1", "cat /var/lib/rancher/k3s/server/node-token").strip();
+        hosts.root("h2", """
+            INSTALL_K3S_SKIP_START=true INSTALL_K3S_EXEC='agent --server %s' %s
+            echo K3S_TOKEN=%s >>/etc/systemd/system/k3s-agent.service.env
+            systemctl daemon-reload; systemctl restart k3s-agent
+            """.formatted(hosts.lab().url("h1"), INSTALL, token));
+    }
+
     @Test
     @Order(3)
+    void aSecondRunRepeatsTheCallsWhileTheAgentRuns() {
+        hosts.root("h2", "INSTALL_K3S_SKIP_ENABLE=true INSTALL_K3S_EXEC=agent " + INSTALL);
+        configureAgent();
+
+        assertThat(hosts.root("h2", "systemctl is-active k3s-agent")).isEqualTo("active\n");
+    }
+
+    @Test
+    @Order(4)
     void aCleanupScriptFindsTheShimsAndIptables() {
         hosts.kubectl("h1", "run web --image=nginx --overrides='{\"spec\": {\"nodeName\": \"h2\"}}'");
         hosts.root("h1", "kubectl wait pod/web --for=condition=Ready --timeout=100s");
