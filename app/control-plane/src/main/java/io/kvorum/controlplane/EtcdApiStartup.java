@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Starts the etcd API on the datastore: port 2379 with TLS and client certificates, and health and metrics on loopback and optionally on
@@ -24,6 +25,9 @@ import java.util.Optional;
 public final class EtcdApiStartup {
     public static final int CLIENT_PORT = 2379;
     private static final int HEALTH_PORT = 2381;
+
+    /** K3s serves the JSON gateway here. */
+    private static final int GATEWAY_PORT = 2382;
 
     private EtcdApiStartup() {}
 
@@ -45,7 +49,12 @@ public final class EtcdApiStartup {
                 ClientCertificates.NEEDED,
                 settings.etcd().tls());
         String address = settings.peer().getHostString();
-        List<InetSocketAddress> listen = settings.etcd().clientAddresses().orElse(listenAddresses(address));
+        List<InetSocketAddress> listen = settings.etcd()
+                .clientAddresses()
+                .orElseGet(() -> Stream.concat(
+                                listenAddresses(address).stream(),
+                                EtcdListenUrls.available(url("127.0.0.1", GATEWAY_PORT), "https").stream())
+                        .toList());
         return EtcdServerConfig.of(
                 listen.isEmpty() ? listenAddresses("127.0.0.1") : listen,
                 Optional.of(tls),

@@ -61,7 +61,7 @@ final class EtcdListenUrls {
             LOG.atError()
                     .addKeyValue("address", address)
                     .addKeyValue("reason", e.getMessage())
-                    .log("failed to listen on an address in --etcd-arg, continuing without it");
+                    .log("failed to listen on an etcd address, continuing without it");
             return false;
         }
     }

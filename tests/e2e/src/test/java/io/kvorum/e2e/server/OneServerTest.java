@@ -425,6 +425,10 @@ class OneServerTest {
                                 "https://127.0.0.1:2379/health")
                         .expectSuccess())
                 .contains("\"health\":\"true\"");
+        String gateway =
+                "cd %s; curl -sf --cacert server-ca.crt --cert client.crt --key client.key -X POST https://127.0.0.1:2382/v3/cluster/member/list";
+        assertThat(lab.exec("h1", SOON, "sh", "-c", gateway.formatted(tls)).expectSuccess())
+                .contains("peerURLs");
         Shell.Outcome nobody = lab.exec(
                 "h1",
                 SOON,
