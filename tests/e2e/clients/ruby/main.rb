@@ -14,7 +14,7 @@ core = Kubeclient::Client.new(context.api_endpoint, "v1", ssl_options: context.s
 metadata = { name: NAME, namespace: NAMESPACE }
 
 Timeout.timeout(180) do
-  core.apply_config_map(Kubeclient::Resource.new(apiVersion: "v1", kind: "ConfigMap", metadata: metadata, data: { a: "1" }), field_manager: "test")
+  core.apply_config_map({ apiVersion: "v1", kind: "ConfigMap", metadata: metadata, data: { a: "1" } }, field_manager: "test")
   expect(core.merge_patch_config_map(NAME, { data: { b: "2" } }, NAMESPACE).data.to_h, { a: "1", b: "2" })
   expect(core.get_config_maps(limit: 1).last?, false)
 

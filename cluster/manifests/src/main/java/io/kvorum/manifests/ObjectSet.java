@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -43,6 +44,10 @@ record ObjectSet(String owner, ManifestApi cluster) {
     void apply(ApiPaths.Resource resource, ObjectNode object) throws IOException {
         ObjectNode marked = object.deepCopy();
         ObjectNode metadata = marked.withObject("/metadata");
+        if (metadata.has("uid") && metadata.get("ownerReferences") instanceof ArrayNode owners) {
+            // The controller has another UID in this cluster, and adopts the object by its labels.
+            owners.removeIf(reference -> reference.path("controller").asBoolean(false));
+        }
         metadata.remove(SET_BY_SERVER);
         member(metadata, "labels").put(PREFIX + "hash", hash());
         member(metadata, "annotations")

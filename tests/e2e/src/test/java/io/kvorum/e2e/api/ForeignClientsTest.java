@@ -156,11 +156,13 @@ class ForeignClientsTest {
         Files.writeString(lab.path("h1", "/var/lib/rancher/k3s/server/manifests/exported.yaml"), """
                 apiVersion: v1
                 kind: ConfigMap
-                metadata: {name: exported, namespace: default, uid: 11111111-2222-4333-8444-555555555555, resourceVersion: "7"}
+                metadata: {name: exported, namespace: default, uid: 11111111-2222-4333-8444-555555555555, resourceVersion: "7",
+              ownerReferences: [{apiVersion: v1, kind: Secret, name: gone, uid: 11111111-2222-4333-8444-666666666666, controller: true}]}
                 """);
 
         server.kubectl("wait", "--for=create", "configmap/exported", "--timeout=60s");
         assertThat(server.kubectl("get", "--raw", "/api/v1/namespaces/default/configmaps/exported"))
+                .doesNotContain("gone")
                 .endsWith("}\n");
     }
 
