@@ -16,8 +16,6 @@ import org.xbill.DNS.Type;
 /** Parses the plugins of a Corefile block that affect name resolution. Not thread-safe. */
 final class PluginReader {
     private static final int PORT = 53;
-    private static final String UNSUPPORTED =
-            "cluster DNS supports only the plugins file, hosts, template, rewrite name and forward";
 
     /** Stands for the host's name servers in a list of servers. */
     static final InetSocketAddress HOST_SERVERS = InetSocketAddress.createUnresolved("resolv.conf", PORT);
@@ -86,8 +84,7 @@ final class PluginReader {
                     case "file" -> files.addAll(zoneFiles(plugin, zones));
                     case "rewrite" -> {
                         if (String.join(" ", plugin.arguments()).matches("(stop )?type AAAA A")) {
-                            templates.add(new RecordTemplate(
-                                    Type.AAAA, zones, List.of(Corefile.pattern("")), List.of(), Rcode.NOERROR, true));
+                            templates.add(withoutRecords(Type.AAAA, zones));
                         } else {
                             rewrites.add(rewrite(plugin, problems));
                         }
@@ -103,7 +100,7 @@ final class PluginReader {
         if (!zones.contains(Name.root)) {
             if (forwards.isEmpty()
                     && plugins.stream().anyMatch(plugin -> plugin.name().equals("whoami"))) {
-                problems.add("whoami: " + UNSUPPORTED);
+                files.add(withoutRecords(Type.ANY, zones));
             }
             // A server block forwards only what it says.
             forwards.add(failing(Name.root));
@@ -112,6 +109,10 @@ final class PluginReader {
         List<CustomNames> added =
                 Stream.of(templates, tables, files).flatMap(List::stream).toList();
         return new ServerBlock(zones, rewrites, added, ServerBlock.NO_HOSTS, forwards);
+    }
+
+    private static RecordTemplate withoutRecords(int type, List<Name> zones) {
+        return new RecordTemplate(type, zones, List.of(Corefile.pattern("")), List.of(), Rcode.NOERROR, true);
     }
 
     ServerBlock.Forwarding failing(Name zone) {
@@ -147,7 +148,8 @@ final class PluginReader {
 
     private static void rejectUnknown(Corefile.Entry plugin) {
         if (!WITHOUT_EFFECT.contains(plugin.name())) {
-            throw new IllegalArgumentException(UNSUPPORTED);
+            throw new IllegalArgumentException(
+                    "cluster DNS supports only the plugins file, hosts, template, rewrite name and forward");
         }
     }
 
