@@ -56,6 +56,7 @@ public record UpgradePlanner(
         if (nodes.isEmpty()) {
             return new Plan("", change.subject(), nodes);
         }
+        requireAllNodes(current, nodes);
         List<HealthProblem> obstacles = RolloutSteps.obstacles(current.problemDetails());
         if (!obstacles.isEmpty()) {
             throw new RequestRejected(
@@ -65,7 +66,7 @@ public record UpgradePlanner(
                                     obstacles.getFirst().message(),
                                     obstacles.getFirst().id()));
         }
-        requireAllNodes(current, nodes);
+
         return new Plan(
                 request.dryRun()
                         ? ""

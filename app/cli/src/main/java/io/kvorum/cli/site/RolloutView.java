@@ -58,7 +58,7 @@ final class RolloutView {
                     print(found.get());
                     if (isOverriddenEverywhere(found.get())) {
                         print(
-                                "No server uses the new values, because each sets them in its own configuration. Remove them from its flags and from /etc/rancher/k3s/config.yaml.");
+                                "The values are stored, but no server uses them, because each sets them in its own configuration. Remove them from its flags and from /etc/rancher/k3s/config.yaml.");
                         return 1;
                     }
                     if (!found.get().phase().isActive()) {
@@ -92,6 +92,7 @@ final class RolloutView {
     void print(Rollout rollout) {
         for (String node : rollout.nodes()) {
             rollout.report(node)
+                    .filter(report -> rollout.phase().isActive() || report.state() != NodeReport.State.PREPARING)
                     .ifPresent(report -> printIfNew(
                             "node " + node,
                             "  %s: %s%s"

@@ -50,7 +50,7 @@ public final class UpgradeCommand implements Callable<Integer> {
 
     @Option(
             names = "--dry-run",
-            description = "Check the release's checksums and the site's health, and show the order of the nodes.")
+            description = "Check that the release exists and the site is healthy, and show the order of the nodes.")
     private boolean isDryRun;
 
     @Option(names = "--retry", description = "Try a release that has failed on this site.")
@@ -90,7 +90,11 @@ public final class UpgradeCommand implements Callable<Integer> {
             return 0;
         }
         var request = new UpgradePlanner.Request(version, channel, isDryRun, isRetry);
-        return view.show(
-                server.send(ServerRequest.post(SiteRollouts.PATH, request), UpgradePlanner.Plan.class), !isDetached);
+        UpgradePlanner.Plan plan =
+                server.send(ServerRequest.post(SiteRollouts.PATH, request), UpgradePlanner.Plan.class);
+        if (isDryRun && !plan.nodes().isEmpty()) {
+            view.print("A dry run does not download the binary. The upgrade verifies it before any node restarts.");
+        }
+        return view.show(plan, !isDetached);
     }
 }

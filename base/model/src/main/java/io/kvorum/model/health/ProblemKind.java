@@ -250,8 +250,8 @@ public enum ProblemKind {
             "VulnerableImage",
             ADVICE,
             SHARED,
-            "pod-network",
-            "Give the node access to a registry, or import the named image, and restart the pods.",
+            "workloads",
+            "Give the node access to a registry, or import the image of the Deployment traefik, and restart the pods.",
             "kubectl -n kube-system rollout restart deployment/traefik"),
     VIRTUAL_IP_UNREACHABLE(
             "VirtualIpUnreachable",

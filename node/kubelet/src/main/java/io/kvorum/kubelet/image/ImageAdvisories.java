@@ -28,7 +28,7 @@ public final class ImageAdvisories {
                             _ -> List.of(
                                     new NodeProblem(
                                             ProblemKind.VULNERABLE_IMAGE,
-                                            "Traefik runs from the bundled image, which has known authentication bypasses, because the image in its Deployment could not be pulled")))
+                                            "Traefik runs from the bundled image, which has known authentication bypasses (CVE-2026-48020, GHSA-5r4w-85f3-pw66), because the node could not get a newer one")))
                     .orElse(List.of());
         } catch (CriException _) { // The node's readiness reports a runtime that does not respond.
             return List.of();
