@@ -157,7 +157,7 @@ class ForeignClientsTest {
                 apiVersion: v1
                 kind: ConfigMap
                 metadata: {name: exported, namespace: default, uid: 11111111-2222-4333-8444-555555555555, resourceVersion: "7",
-              ownerReferences: [{apiVersion: v1, kind: Secret, name: gone, uid: 11111111-2222-4333-8444-666666666666, controller: true}]}
+                  ownerReferences: [{apiVersion: v1, kind: Secret, name: gone, uid: 11111111-2222-4333-8444-666666666666, controller: true}]}
                 """);
 
         server.kubectl("wait", "--for=create", "configmap/exported", "--timeout=60s");
