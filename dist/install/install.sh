@@ -343,7 +343,8 @@ decide_places() {
 
 # Identifies the binary by its inode, which changes when this script replaces it. Reading it would take seconds on a slow SD card.
 fingerprint() {
-  as_root ls -li "$bin/k3s" 2>/dev/null || true
+  # The number of links changes when the rollback script keeps the binary.
+  as_root ls -li "$bin/k3s" 2>/dev/null | awk '{ $3 = ""; print }'
   as_root sha256sum "$unit" "$environment" 2>/dev/null || true
 }
 
