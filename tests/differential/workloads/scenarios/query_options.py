@@ -89,11 +89,14 @@ def exec_streams(c):
     def run(query):
         results = []
         for protocol in ("v4.channel.k8s.io", "v5.channel.k8s.io"):
-            script = urllib.parse.quote("sleep 0.5; echo out; echo err >&2; sleep 0.3")
+            script = urllib.parse.quote("echo out; echo err >&2; sleep 0.3")
             with WebSocket(c.server, f"{c.path('Pod', 'p', 'exec')}?{query}&stdout=1&command=sh&command=-c&command={script}", protocol) as socket:
                 results.append([socket.code, {channel: text for channel, text in socket.channels().items() if channel != 3}])
         return results
     c.pod("p")
     c.ready("p")
-    for option in ("stdin", "stdout", "stderr", "tty"):
-        _each(c, option, ("True", "yes", "", "False", "0"), run)
+    values = ("True", "yes", "", "False", "0")
+    for option in ("stdin", "stdout", "stderr"):
+        _each(c, option, values, run)
+    # Without an input stream, a terminal can lose its output on both clusters.
+    _each(c, "tty", values, lambda query: run(query + "&stdin=1"))

@@ -426,8 +426,8 @@ class OneServerTest {
                         .expectSuccess())
                 .contains("\"health\":\"true\"");
         String gateway =
-                "cd %s; curl -sf --cacert server-ca.crt --cert client.crt --key client.key -X POST https://127.0.0.1:2382/v3/cluster/member/list";
-        assertThat(lab.exec("h1", SOON, "sh", "-c", gateway.formatted(tls)).expectSuccess())
+                "cd $0; curl -sf --cacert server-ca.crt --cert client.crt --key client.key -X POST https://127.0.0.1:2382/v3/cluster/member/list";
+        assertThat(lab.exec("h1", SOON, "sh", "-c", gateway, tls).expectSuccess())
                 .contains("peerURLs");
         Shell.Outcome nobody = lab.exec(
                 "h1",
