@@ -73,7 +73,8 @@ final class StorageProcedures {
         Await.until(
                 "a pod that names the node of its data",
                 SystemdHosts.COMMAND,
-                () -> machines.kubectl("h1", "describe pod --selector=app=ledger")
+                () -> machines.tryRoot("h1", "kubectl describe pod --selector=app=ledger")
+                        .out()
                         .contains("is only on h3"));
         page.run("kubectl delete pvc CLAIM --wait=false", "CLAIM", "data-ledger-0");
         machines.kubectl("h1", "rollout status statefulset/ledger --timeout=100s");
