@@ -26,6 +26,7 @@ type bench struct {
 	pids     []string
 	hosts    [][]string // the pids by host, servers first
 	hook     string
+	restart  string
 	duration time.Duration // duration of each timed load
 	failed   bool
 }

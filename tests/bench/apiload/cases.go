@@ -3,10 +3,8 @@ package main
 import "fmt"
 
 const (
-	smallScale = "scale-small"
-	largeScale = "scale-large"
-	// The name of the load whose CPU time per pod the report compares between the two scales.
-	scaleLoad = "scale"
+	smallScale = "scale-35"
+	largeScale = "scale-350"
 )
 
 // cases holds the sequences of loads. Each sequence needs a fresh cluster with a real node.
@@ -15,8 +13,8 @@ var cases = map[string]func(*bench) error{
 	"deploy":      deployCase,
 	"deploy60":    deploy60Case,
 	"constraints": constraintsCase,
-	smallScale:    func(b *bench) error { return scaleCase(b, 100, 3_000) },
-	largeScale:    func(b *bench) error { return scaleCase(b, 1_000, 30_000) },
+	smallScale:    func(b *bench) error { return scaleCase(b, 35) },
+	largeScale:    func(b *bench) error { return scaleCase(b, 350) },
 	"idle":        idleCase,
 	"pods":        realPodsCase,
 	"rest":        restCase,
@@ -65,14 +63,6 @@ func constraintsCase(b *bench) error {
 			return err
 		}
 		return b.createPodsWithVolumes(load{name: "volumes", title: fmt.Sprintf("%d pods with pre-bound volumes", claims)}, claims)
-	})
-}
-
-func scaleCase(b *bench, nodes, pods int) error {
-	pods = b.scaled(pods)
-	return b.withNodes(nodeSet{count: b.scaled(nodes)}, func() error {
-		b.deploy(load{name: scaleLoad, title: fmt.Sprintf("Deployments to %d bound pods", pods)}, plainPods(pods))
-		return nil
 	})
 }
 

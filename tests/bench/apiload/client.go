@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -29,6 +30,8 @@ const (
 // client sends the i-th request of a load on the i-th of its connections, round-robin. Safe for concurrent use.
 // Methods that return false record the reason in failures.
 type client struct {
+	servers     []string
+	tls         *tls.Config
 	connections []connection
 	encoding    encoding
 	failures    failures
@@ -42,21 +45,47 @@ type connection struct {
 type request struct {
 	method, path, accept, contentType string
 	body                              []byte
+	headers                           map[string]string
 }
+
+// statusError is a response that is not a success in the accepted media type.
+type statusError struct {
+	code int
+	text string
+}
+
+func (e statusError) Error() string { return e.text }
 
 func connect(kubeconfig string, servers []string, format encoding) (*client, error) {
 	config, err := tlsConfig(kubeconfig)
 	if err != nil {
 		return nil, fmt.Errorf("kubeconfig %s: %w", kubeconfig, err)
 	}
-	c := &client{encoding: format}
+	c := &client{servers: servers, tls: config, encoding: format}
 	for len(c.connections) < minConnections {
 		for _, server := range servers {
-			transport := &http.Transport{TLSClientConfig: config.Clone(), ForceAttemptHTTP2: true, DisableCompression: true}
-			c.connections = append(c.connections, connection{server, &http.Client{Timeout: requestTimeout, Transport: transport}})
+			c.connections = append(c.connections, newConnection(server, config.Clone(), requestTimeout))
 		}
 	}
 	return c, nil
+}
+
+func newConnection(server string, config *tls.Config, timeout time.Duration) connection {
+	transport := &http.Transport{TLSClientConfig: config, ForceAttemptHTTP2: true, DisableCompression: true}
+	return connection{server, &http.Client{Timeout: timeout, Transport: transport}}
+}
+
+// as returns a client with another certificate, and one connection to the i-th server. Its requests end with their context.
+func (c *client) as(certificate tls.Certificate, i int) *client {
+	config := c.tls.Clone()
+	config.Certificates = []tls.Certificate{certificate}
+	return &client{connections: []connection{newConnection(c.servers[i%len(c.servers)], config, 0)}}
+}
+
+func (c *client) close() {
+	for _, each := range c.connections {
+		each.http.CloseIdleConnections()
+	}
 }
 
 func tlsConfig(kubeconfig string) (*tls.Config, error) {
@@ -87,6 +116,10 @@ func (c *client) post(i int, path string, body []byte) bool {
 	return c.call(i, request{method: http.MethodPost, path: path, contentType: c.encoding.mediaType, body: body})
 }
 
+func (c *client) postJSON(i int, path, body string) bool {
+	return c.call(i, request{method: http.MethodPost, path: path, contentType: jsonMediaType, body: []byte(body)})
+}
+
 // patch sends JSON with either encoding, because patches have no protobuf form.
 func (c *client) patch(i int, path, body string) bool {
 	return c.call(i, request{method: http.MethodPatch, path: path, contentType: mergePatch, body: []byte(body)})
@@ -100,19 +133,44 @@ func (c *client) delete(i int, path string) bool {
 	return c.call(i, request{method: http.MethodDelete, path: path})
 }
 
-// call reads the response without decoding it.
 func (c *client) call(i int, r request) bool {
 	r.accept = c.encoding.mediaType
-	body, err := c.send(context.Background(), i, r)
+	return c.succeeded(c.discard(context.Background(), i, r))
+}
+
+// succeeded records the error, if there is one.
+func (c *client) succeeded(err error) bool {
+	if err != nil {
+		c.failures.add(err)
+		time.Sleep(pauseAfterError)
+	}
+	return err == nil
+}
+
+// discard reads the response without decoding it.
+func (c *client) discard(ctx context.Context, i int, r request) error {
+	body, err := c.send(ctx, i, r)
 	if err == nil {
 		_, err = io.Copy(io.Discard, body)
 		body.Close()
 	}
 	if err != nil {
-		c.failures.add(fmt.Errorf("%s %s: %w", r.method, r.path, err))
-		time.Sleep(pauseAfterError)
+		return fmt.Errorf("%s %s: %w", r.method, r.path, err)
 	}
-	return err == nil
+	return nil
+}
+
+func (c *client) decode(ctx context.Context, r request, into any) error {
+	r.accept = jsonMediaType
+	body, err := c.send(ctx, 0, r)
+	if err == nil {
+		defer body.Close()
+		err = json.NewDecoder(body).Decode(into)
+	}
+	if err != nil {
+		return fmt.Errorf("%s %s: %w", r.method, r.path, err)
+	}
+	return nil
 }
 
 // send returns the body of a successful response in the accepted media type.
@@ -122,7 +180,12 @@ func (c *client) send(ctx context.Context, i int, r request) (io.ReadCloser, err
 	if err != nil {
 		return nil, err
 	}
-	outgoing.Header.Set("Accept", r.accept)
+	for name, value := range r.headers {
+		outgoing.Header.Set(name, value)
+	}
+	if r.accept != "" {
+		outgoing.Header.Set("Accept", r.accept)
+	}
 	if r.contentType != "" {
 		outgoing.Header.Set("Content-Type", r.contentType)
 	}
@@ -136,5 +199,5 @@ func (c *client) send(ctx context.Context, i int, r request) (io.ReadCloser, err
 	}
 	defer response.Body.Close()
 	text, _ := io.ReadAll(io.LimitReader(response.Body, maxErrorBytes))
-	return nil, fmt.Errorf("%s (%s): %q", response.Status, received, text)
+	return nil, statusError{response.StatusCode, fmt.Sprintf("%s (%s): %q", response.Status, received, text)}
 }

@@ -1,6 +1,9 @@
 package main
 
-import "bufio"
+import (
+	"bufio"
+	"io"
+)
 
 // encoding holds the functions that differ between JSON and protobuf clients.
 type encoding struct {
@@ -8,11 +11,21 @@ type encoding struct {
 	encode         func(manifest) []byte
 	splitFrames    bufio.SplitFunc
 	decodePodEvent func(frame []byte) (podEvent, error)
+	// listPosition reads the resourceVersion and the continue token from the first bytes of a list.
+	listPosition func(head []byte) (version, next string)
+	eventVersion func(frame []byte) string
 }
 
 var encodings = map[string]encoding{
-	"json":     {jsonMediaType, encodeJSON, bufio.ScanLines, decodeJSONPodEvent},
-	"protobuf": {protobufMediaType, encodeProtobuf, splitProtobufFrames, decodeProtobufPodEvent},
+	"json":     {jsonMediaType, encodeJSON, bufio.ScanLines, decodeJSONPodEvent, jsonListPosition, jsonEventVersion},
+	"protobuf": {protobufMediaType, encodeProtobuf, splitProtobufFrames, decodeProtobufPodEvent, protobufListPosition, protobufEventVersion},
+}
+
+func (e encoding) frames(watch io.Reader) *bufio.Scanner {
+	frames := bufio.NewScanner(watch)
+	frames.Buffer(nil, maxFrameBytes)
+	frames.Split(e.splitFrames)
+	return frames
 }
 
 // manifest describes an API object once for both encodings.

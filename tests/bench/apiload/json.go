@@ -1,6 +1,9 @@
 package main
 
-import "encoding/json"
+import (
+	"bytes"
+	"encoding/json"
+)
 
 const jsonMediaType = "application/json"
 
@@ -39,4 +42,18 @@ func decodeJSONPodEvent(frame []byte) (podEvent, error) {
 		err = nil
 	}
 	return podEvent{eventType: event.Type, name: event.Object.Metadata.Name, ready: event.Object.ready()}, err
+}
+
+func jsonListPosition(head []byte) (version, next string) {
+	head, _, _ = bytes.Cut(head, []byte(`"items":`))
+	return firstString(head, "resourceVersion"), firstString(head, "continue")
+}
+
+func jsonEventVersion(frame []byte) string { return firstString(frame, "resourceVersion") }
+
+// firstString finds a member in compact JSON. Its value must have no escapes.
+func firstString(text []byte, name string) string {
+	_, rest, _ := bytes.Cut(text, []byte(`"`+name+`":"`))
+	value, _, _ := bytes.Cut(rest, []byte(`"`))
+	return string(value)
 }

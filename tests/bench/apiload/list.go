@@ -2,7 +2,7 @@ package main
 
 import (
 	"context"
-	"encoding/json"
+
 	"fmt"
 	"net/http"
 	"time"
@@ -21,21 +21,36 @@ type item struct {
 	}
 	Spec struct {
 		NodeName string
+		PodCIDR  string
 		Taints   []struct{ Key string }
 	}
 	Status struct {
 		Phase      string
-		Conditions []struct{ Type, Status string }
+		Conditions []condition
+		Addresses  []struct{ Type, Address string }
 	}
 }
 
-func (i item) ready() bool {
-	for _, condition := range i.Status.Conditions {
-		if condition.Type == "Ready" {
-			return condition.Status == "True"
+type condition struct{ Type, Status, LastTransitionTime string }
+
+func (i item) readyCondition() condition {
+	for _, each := range i.Status.Conditions {
+		if each.Type == "Ready" {
+			return each
 		}
 	}
-	return false
+	return condition{}
+}
+
+func (i item) ready() bool { return i.readyCondition().Status == "True" }
+
+func (i item) internalIP() string {
+	for _, each := range i.Status.Addresses {
+		if each.Type == "InternalIP" {
+			return each.Address
+		}
+	}
+	return ""
 }
 
 type itemList struct {
@@ -58,15 +73,8 @@ func (c *client) list(path string) (itemList, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), preparationTimeout)
 	defer cancel()
 	var list itemList
-	body, err := c.send(ctx, 0, request{method: http.MethodGet, path: path, accept: jsonMediaType})
-	if err == nil {
-		defer body.Close()
-		err = json.NewDecoder(body).Decode(&list)
-	}
-	if err != nil {
-		return list, fmt.Errorf("GET %s: %w", path, err)
-	}
-	return list, nil
+	err := c.decode(ctx, request{method: http.MethodGet, path: path}, &list)
+	return list, err
 }
 
 // awaitItems polls until count items are in the named state.

@@ -35,8 +35,9 @@ func run(arguments []string) error {
 	servers := flags.String("servers", "", "URLs of the API servers, separated by spaces")
 	pids := flags.String("pids", "", "processes whose CPU time and RSS are measured: a line for each host, separated by spaces")
 	hook := flags.String("hook", "", "program to call around each load with before|after, the load's name and the pids")
+	restart := flags.String("restart", "", "program that stops or starts the server, given stop|start and the cluster; start prints the pids")
 	var labels runLabels
-	flags.StringVar(&labels.Cluster, "cluster", kvorum, "upstream or kvorum")
+	flags.StringVar(&labels.Cluster, "cluster", kvorum, "upstream, kvorum or previous")
 	flags.StringVar(&labels.Version, "version", "", "description of the cluster for the report")
 	flags.StringVar(&labels.Encoding, "encoding", "json", "json or protobuf")
 	flags.IntVar(&labels.SizePercent, "size", fullSize, "number of objects and watchers, in percent of the default")
@@ -62,7 +63,7 @@ func run(arguments []string) error {
 	if err != nil {
 		return err
 	}
-	b := &bench{api: api, labels: labels, pids: strings.Fields(*pids), hook: *hook}
+	b := &bench{api: api, labels: labels, pids: strings.Fields(*pids), hook: *hook, restart: *restart}
 	for _, line := range strings.Split(*pids, "\n") {
 		b.hosts = append(b.hosts, strings.Fields(line))
 	}

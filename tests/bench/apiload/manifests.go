@@ -5,6 +5,8 @@ import "slices"
 const (
 	configMapsPath  = "/api/v1/namespaces/default/configmaps"
 	podsPath        = "/api/v1/namespaces/default/pods"
+	servicesPath    = "/api/v1/namespaces/default/services"
+	slicesPath      = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
 	claimsPath      = "/api/v1/namespaces/default/persistentvolumeclaims"
 	volumesPath     = "/api/v1/persistentvolumes"
 	nodesPath       = "/api/v1/nodes"

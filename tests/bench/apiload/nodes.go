@@ -71,7 +71,7 @@ func (b *bench) renewLeases(count int) (stop func()) {
 				case <-stopped:
 					return
 				case <-time.After(time.Until(due)):
-					b.api.patch(i, leasesPath+"/"+nodeName(i), `{"spec":{"renewTime":"`+time.Now().UTC().Format(microTime)+`"}}`)
+					b.api.patch(i, leasesPath+"/"+nodeName(i), renewal())
 				}
 			}
 		}()
@@ -80,6 +80,10 @@ func (b *bench) renewLeases(count int) (stop func()) {
 		close(stopped)
 		renewers.Wait()
 	}
+}
+
+func renewal() string {
+	return `{"spec":{"renewTime":"` + time.Now().UTC().Format(microTime) + `"}}`
 }
 
 // awaitSchedulable waits until the node lifecycle controller has removed the taint that every new node gets.

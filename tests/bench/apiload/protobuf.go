@@ -32,6 +32,13 @@ const (
 	conditionStatusField = 2
 )
 
+// Field numbers in the metadata of an object and of a list.
+const (
+	versionField      = 6
+	listVersionField  = 2
+	listContinueField = 3
+)
+
 func encodeProtobuf(m manifest) []byte {
 	return appendObject([]byte(protobufMagic), object{
 		{"typeMeta", 1, object{{"apiVersion", 1, m.apiVersion}, {"kind", 2, m.kind}}},
@@ -109,6 +116,16 @@ func decodeProtobufPodEvent(frame []byte) (podEvent, error) {
 	return event, nil
 }
 
+func protobufListPosition(head []byte) (version, next string) {
+	metadata := message(bytes.TrimPrefix(head, []byte(protobufMagic))).at(envelopeRawField, metadataField)
+	return string(metadata.at(listVersionField)), string(metadata.at(listContinueField))
+}
+
+func protobufEventVersion(frame []byte) string {
+	envelope := bytes.TrimPrefix(message(frame).at(eventObjectField, extensionRawField), []byte(protobufMagic))
+	return string(message(envelope).at(envelopeRawField, metadataField, versionField))
+}
+
 // message is an encoded protobuf message or string.
 type message []byte
 
@@ -124,8 +141,8 @@ func (m message) at(path ...int) message {
 	return m
 }
 
-// all returns the values of a length-delimited field. It stops at malformed input and at the fixed-size wire types,
-// which pods do not have.
+// all returns the values of a length-delimited field. The last one may be truncated. It stops at malformed input and at
+// the fixed-size wire types, which pods do not have.
 func (m message) all(number int) []message {
 	var values []message
 	for {
@@ -142,9 +159,10 @@ func (m message) all(number int) []message {
 		if wireType == wireVarint {
 			continue
 		}
-		if wireType != wireBytes || value > uint64(len(m)) {
+		if wireType != wireBytes {
 			return values
 		}
+		value = min(value, uint64(len(m)))
 		if tag>>wireTypeBits == uint64(number) {
 			values = append(values, m[:value])
 		}

@@ -50,12 +50,12 @@ func (b *bench) deleteRealPods(l load, count int) error {
 }
 
 // realPod uses an image that both nodes have, and exits on SIGTERM so that the grace period does not matter.
-func realPod(i int) manifest {
+func realPod(i int, further ...field) manifest {
 	return coreManifest("Pod",
 		metadata(named(realPodName(i)), labelled(stringMap{roundLabel: realPodRound})),
-		spec(field{"containers", 2, []object{{
+		spec(append(further, field{"containers", 2, []object{{
 			{"name", 1, "app"},
 			{"image", 2, "busybox:1"},
 			{"command", 3, []string{"sh", "-c", "trap exit TERM; sleep 86400 & wait"}},
-		}}}))
+		}}})...))
 }

@@ -69,27 +69,31 @@ func printHeading(out io.Writer, table results) {
 }
 
 func printTable(out io.Writer, table results) {
-	fmt.Fprintln(out, "| case | load | upstream | Kvorum | ratio | CPU per operation, ms | p99, ms | RSS, MB | failures | runs |")
-	fmt.Fprintln(out, "|---|---|---:|---:|---:|---:|---:|---:|---:|---:|")
+	hasPrevious := len(table.of(previous)) > 0
+	headings := []string{"upstream", "Kvorum", "ratio", "CPU per operation, ms", "p99, ms", "RSS, MB", "failures", "runs"}
+	if hasPrevious {
+		headings = append(headings, "previous release", "its ratio")
+	}
+	fmt.Fprintf(out, "| case | load | %s |\n|---|---|%s\n", strings.Join(headings, " | "), strings.Repeat("---:|", len(headings)))
 	for _, loads := range groupBy(table, func(r result) string { return r.Case }) {
 		for _, row := range groupBy(loads, func(r result) string { return r.Load }) {
-			fmt.Fprintf(out, "| %s |\n", strings.Join(cells(row), " | "))
+			fmt.Fprintf(out, "| %s |\n", strings.Join(cells(row, hasPrevious), " | "))
 		}
 	}
 	fmt.Fprintln(out)
 }
 
-func cells(row results) []string {
+func cells(row results, hasPrevious bool) []string {
 	theirs, ours := row.of(upstream), row.of(kvorum)
-	value := func(r result) float64 { return r.Value }
+
 	withUnit := func(runs results) string {
 		if len(runs) == 0 || row[0].Unit == "" {
 			return absent
 		}
-		if runs.median(value) == 0 {
+		if runs.median(valueOf) == 0 {
 			return "0 " + row[0].Unit
 		}
-		return rounded(runs.median(value)) + " " + row[0].Unit
+		return rounded(runs.median(valueOf)) + " " + row[0].Unit
 	}
 	pair := func(figure func(result) float64) string {
 		if theirs.median(figure) == 0 && ours.median(figure) == 0 {
@@ -97,24 +101,36 @@ func cells(row results) []string {
 		}
 		return rounded(theirs.median(figure)) + " / " + rounded(ours.median(figure))
 	}
-	return []string{
-		row[0].Case, row[0].Title, withUnit(theirs), withUnit(ours), ratio(ours.median(value), theirs.median(value)),
+	all := []string{
+		row[0].Case, row[0].Title, withUnit(theirs), withUnit(ours), ratio(ours.median(valueOf), theirs.median(valueOf)),
 		pair(cpuPerOperation),
 		pair(func(r result) float64 { return r.P99Millis }),
 		pair(func(r result) float64 { return r.RSSMB }),
 		fmt.Sprint(theirs.failures(), " / ", ours.failures()),
 		fmt.Sprint(len(theirs), " / ", len(ours)),
 	}
+	if hasPrevious {
+		all = append(all, withUnit(row.of(previous)), ratio(row.of(previous).median(valueOf), theirs.median(valueOf)))
+	}
+	return all
 }
 
+// printScaling divides the figures of the large cluster by those of the small one.
 func printScaling(out io.Writer, table results) {
-	for _, cluster := range []string{upstream, kvorum} {
-		cpuAt := func(scale string) float64 {
-			return table.of(cluster).filter(func(r result) bool { return r.Case == scale && r.Load == scaleLoad }).median(cpuPerOperation)
+	var lines []string
+	for _, row := range groupBy(table.filter(func(r result) bool { return r.Unit == "MB" || r.Unit == "% of a core" }), func(r result) string { return r.Load }) {
+		growth := func(cluster string) string {
+			at := func(size string) float64 {
+				return row.of(cluster).filter(func(r result) bool { return r.Case == size }).median(valueOf)
+			}
+			return ratio(at(largeScale), at(smallScale))
 		}
-		if small, large := cpuAt(smallScale), cpuAt(largeScale); small > 0 && large > 0 {
-			fmt.Fprintf(out, "CPU per pod of %s, %s divided by %s: %s.\n\n", cluster, largeScale, smallScale, ratio(large, small))
+		if growth(upstream) != absent || growth(kvorum) != absent {
+			lines = append(lines, fmt.Sprintf("| %s | %s | %s |\n", row[0].Title, growth(upstream), growth(kvorum)))
 		}
+	}
+	if len(lines) > 0 {
+		fmt.Fprintf(out, "| %s divided by %s | upstream | Kvorum |\n|---|---:|---:|\n%s\n", largeScale, smallScale, strings.Join(lines, ""))
 	}
 }
 
@@ -130,6 +146,7 @@ func printFailures(out io.Writer, table results) {
 	fmt.Fprintln(out)
 }
 
+func valueOf(r result) float64         { return r.Value }
 func cpuPerOperation(r result) float64 { return r.CPUMillis }
 
 // groupBy keeps the groups in the order of their first results.

@@ -24,17 +24,7 @@ func restCase(b *bench) error {
 		return err
 	}
 	time.Sleep(restDelay)
-	var before, used []usage
-	l := load{name: "rest"}
-	elapsed, _ := b.observe(l, func() {
-		before = b.usageByHost()
-		time.Sleep(restDurations * b.duration)
-		used = b.usageByHost()
-	})
-	for host := range used {
-		used[host].cpu += used[host].childCPU - before[host].cpu - before[host].childCPU
-		used[host].writtenMB -= before[host].writtenMB
-	}
+	used, elapsed := b.usageDuring(load{name: "rest"}, restDurations*b.duration)
 	b.emitRest("server", used[:b.labels.Servers], elapsed)
 	b.emitRest("agent", used[b.labels.Servers:], elapsed)
 	return b.api.awaitItems(podsPath, b.scaled(restPods), "Ready", item.ready)
@@ -55,6 +45,21 @@ func (b *bench) startProbedPods(count int) error {
 		return b.api.create(i, podsPath, probedPod(i, nodes.Items[i%len(nodes.Items)].Metadata.Name))
 	})
 	return b.api.awaitItems(podsPath, count, "Ready", item.ready)
+}
+
+// usageDuring waits, and returns the usage of each host in that time, with the CPU time of exited child processes.
+func (b *bench) usageDuring(l load, duration time.Duration) ([]usage, time.Duration) {
+	var before, used []usage
+	elapsed, _ := b.observe(l, func() {
+		before = b.usageByHost()
+		time.Sleep(duration)
+		used = b.usageByHost()
+	})
+	for host := range used {
+		used[host].cpu += used[host].childCPU - before[host].cpu - before[host].childCPU
+		used[host].writtenMB -= before[host].writtenMB
+	}
+	return used, elapsed
 }
 
 func (b *bench) usageByHost() []usage {

@@ -3,6 +3,8 @@ package main
 const (
 	upstream = "upstream"
 	kvorum   = "kvorum"
+	// The previous release of Kvorum.
+	previous = "previous"
 )
 
 // settings holds the options that must be equal for results to share a table.

@@ -23,6 +23,7 @@ const (
 
 const (
 	clockTick = 10 * time.Millisecond
+	kilobyte  = 1 << 10
 	megabyte  = 1 << 20
 )
 
@@ -30,6 +31,7 @@ const (
 type usage struct {
 	cpu       time.Duration
 	rssMB     float64
+	peakMB    float64
 	childCPU  time.Duration
 	writtenMB float64
 }
@@ -50,15 +52,16 @@ func usageOf(pids []string) (total usage, exited error) {
 		total.cpu += time.Duration(number(userTimeField)+number(systemTimeField)) * clockTick
 		total.rssMB += float64(number(rssPagesField)*os.Getpagesize()) / megabyte
 		total.childCPU += time.Duration(number(childUserTimeField)+number(childSystemTimeField)) * clockTick
-		total.writtenMB += float64(writtenBytes(pid)) / megabyte
+		total.writtenMB += float64(counter(pid, "io", "write_bytes")) / megabyte
+		total.peakMB += float64(counter(pid, "status", "VmHWM")) * kilobyte / megabyte
 	}
 	return total, exited
 }
 
-// writtenBytes returns 0 for a process that has exited.
-func writtenBytes(pid string) (count int64) {
-	counters, _ := os.ReadFile("/proc/" + pid + "/io")
-	_, rest, _ := strings.Cut(string(counters), "\nwrite_bytes:")
+// counter reads a line of a file in /proc/PID. It returns 0 for a process that has exited.
+func counter(pid, file, name string) (count int64) {
+	counters, _ := os.ReadFile("/proc/" + pid + "/" + file)
+	_, rest, _ := strings.Cut(string(counters), "\n"+name+":")
 	_, _ = fmt.Sscan(rest, &count)
 	return count
 }

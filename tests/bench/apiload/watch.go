@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"fmt"
 	"net/http"
@@ -24,9 +23,7 @@ func (c *client) watch(ctx context.Context, i int, path string, handle func(fram
 		return err
 	}
 	defer body.Close()
-	frames := bufio.NewScanner(body)
-	frames.Buffer(nil, maxFrameBytes)
-	frames.Split(c.encoding.splitFrames)
+	frames := c.encoding.frames(body)
 	for frames.Scan() {
 		if !handle(frames.Bytes()) {
 			return nil
