@@ -222,7 +222,32 @@ class FormatsTest {
         assertThat(player.out("inspect", "-o", "table", WEB))
                 .startsWith("ID: %s\nName: web\nState: CONTAINER_CREATED\nCreated: ".formatted(WEB));
         assertThat(player.run("inspect", "nothing").err()).isEqualTo("ERRO[0000] no such container: nothing\n");
-        assertThat(player.run("inspect", "-o", "go-template", WEB).err()).contains("use --output json and jq");
+    }
+
+    @Test
+    void aTemplatePrintsFieldsAndRejectsOtherActions() {
+        runtime.statuses.add(ContainerStatusResponse.newBuilder()
+                .setStatus(ContainerStatus.newBuilder()
+                        .setId(WEB)
+                        .setMetadata(ContainerMetadata.newBuilder().setName("web")))
+                .putInfo("info", "{\"pid\":42}")
+                .build());
+
+        assertThat(player.out(
+                        "inspect",
+                        "-o",
+                        "go-template",
+                        "--template",
+                        "{{.status.metadata.name}}: {{ .info.pid }}",
+                        WEB))
+                .isEqualTo("web: 42\n");
+        assertThat(player.run("inspect", "-o", "go-template", "--template", "{{.status.nmae}}", WEB)
+                        .err())
+                .contains(".status.nmae does not exist");
+        assertThat(player.run("inspect", "-o", "go-template", "--template", "{{json .status}}", WEB)
+                        .err())
+                .contains("use --output json and jq");
+        assertThat(player.run("inspect", "-o", "go-template", WEB).err()).contains("needs --template");
     }
 
     @Test

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 final class InfoCommand extends Subcommand {
     @Option(
             names = {"-o", "--output"},
-            description = "Output format, One of: json|yaml (default: json)")
+            description = "Output format, One of: json|yaml|go-template (default: json)")
     private String output = "";
 
     @Option(
@@ -32,12 +32,12 @@ final class InfoCommand extends Subcommand {
 
     @Override
     public void act() {
-        template.demandNone();
+
         demandNoArguments();
-        Output format = Output.of(output, Output.JSON);
+        Output format = template.format(output);
         StatusResponse response = session.runtime().statusOf(!quiet);
         Statuses statuses = new Statuses();
         statuses.add(Statuses.of(response.getStatus()), response.getInfoMap());
-        statuses.print(format, session.out());
+        template.print(statuses, format, session.out());
     }
 }

@@ -6,7 +6,9 @@ import io.kvorum.crictl.session.Failure;
 public enum Output {
     TABLE,
     JSON,
-    YAML;
+    YAML,
+    /** Only for commands that have {@code --template}. */
+    TEMPLATE;
 
     /** The format with this name, or {@code otherwise} if none was given. */
     public static Output of(String name, Output otherwise) {
@@ -15,9 +17,6 @@ public enum Output {
             case "table" -> TABLE;
             case "json" -> JSON;
             case "yaml" -> YAML;
-            case "go-template" ->
-                throw new Failure(
-                        "--output go-template is not supported by the bundled crictl: use --output json and jq");
             default -> throw new Failure("unsupported output format \"%s\": use table, json or yaml".formatted(name));
         };
     }

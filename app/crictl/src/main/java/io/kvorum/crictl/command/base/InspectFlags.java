@@ -1,6 +1,7 @@
 package io.kvorum.crictl.command.base;
 
 import io.kvorum.crictl.print.Output;
+import java.io.PrintStream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -8,7 +9,7 @@ import picocli.CommandLine.Option;
 public final class InspectFlags {
     @Option(
             names = {"-o", "--output"},
-            description = "Output format, One of: json|yaml|table (default: json)")
+            description = "Output format, One of: json|yaml|go-template|table (default: json)")
     private String output = "";
 
     @Option(
@@ -20,8 +21,11 @@ public final class InspectFlags {
     private TemplateFlag template = new TemplateFlag();
 
     public Output format() {
-        template.demandNone();
-        return Output.of(output, Output.JSON);
+        return template.format(output);
+    }
+
+    public void print(Statuses statuses, PrintStream out) {
+        template.print(statuses, format(), out);
     }
 
     public boolean isVerbose() {

@@ -2,6 +2,7 @@ package io.kvorum.crictl.command.base;
 
 import com.google.protobuf.MessageOrBuilder;
 import io.kvorum.crictl.print.Documents;
+import io.kvorum.crictl.print.FieldTemplate;
 import io.kvorum.crictl.print.HumanText;
 import io.kvorum.crictl.print.Output;
 import io.kvorum.crictl.print.ProtoTree;
@@ -33,7 +34,11 @@ public final class Statuses {
         documents.add(document);
     }
 
-    public void print(Output format, PrintStream out) {
+    void print(FieldTemplate template, PrintStream out) {
+        documents.forEach(each -> out.println(template.render(each)));
+    }
+
+    void print(Output format, PrintStream out) {
         if (documents.size() == 1) {
             Documents.print(Documents.sorted(documents.getFirst()), format, out);
         } else if (!documents.isEmpty()) {

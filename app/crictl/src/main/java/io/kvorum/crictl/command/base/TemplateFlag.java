@@ -1,14 +1,29 @@
 package io.kvorum.crictl.command.base;
 
+import io.kvorum.crictl.print.FieldTemplate;
+import io.kvorum.crictl.print.Output;
+import java.io.PrintStream;
 import picocli.CommandLine.Option;
 
-/** The {@code --template} flag, which is not supported. */
+/** The {@code --template} flag of the commands that print {@link Statuses}. */
 public final class TemplateFlag {
-    @Option(names = "--template", description = "Not supported; neither is --output go-template")
+    @Option(names = "--template", description = "Fields to print with --output go-template, such as {{.status.id}}")
     private String template = "";
 
-    public void demandNone() {
-        Subcommand.demand(
-                template.isEmpty(), "--template is not supported by the bundled crictl: use --output json and jq");
+    /** Parses the value of {@code --output}. As upstream, other formats ignore the template. */
+    public Output format(String output) {
+        if (!output.equals("go-template")) {
+            return Output.of(output, Output.JSON);
+        }
+        Subcommand.demand(!template.isEmpty(), "--output go-template needs --template");
+        return Output.TEMPLATE;
+    }
+
+    public void print(Statuses statuses, Output format, PrintStream out) {
+        if (format == Output.TEMPLATE) {
+            statuses.print(new FieldTemplate(template), out);
+        } else {
+            statuses.print(format, out);
+        }
     }
 }

@@ -60,7 +60,7 @@ public final class InspectCommand extends Subcommand {
                 statuses.add(tree(response.getStatus()), response.getInfoMap());
             }
         }
-        statuses.print(format, session.out());
+        show.print(statuses, session.out());
     }
 
     private ContainerStatusResponse status(String id) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 public final class ImageFsInfoCommand extends Subcommand {
     @Option(
             names = {"-o", "--output"},
-            description = "Output format, One of: json|yaml|table (default: json)")
+            description = "Output format, One of: json|yaml|go-template|table (default: json)")
     private String output = "";
 
     @Mixin
@@ -32,9 +32,9 @@ public final class ImageFsInfoCommand extends Subcommand {
 
     @Override
     public void act() {
-        template.demandNone();
+
         demandNoArguments();
-        Output format = Output.of(output, Output.JSON);
+        Output format = template.format(output);
         ImageFsInfoResponse response = session.images().imageFsInfo();
         if (format == Output.TABLE) {
             describe("Container", response.getContainerFilesystemsList());
@@ -42,7 +42,7 @@ public final class ImageFsInfoCommand extends Subcommand {
         } else {
             Statuses statuses = new Statuses();
             statuses.add(Statuses.of(response), Map.of());
-            statuses.print(format, session.out());
+            template.print(statuses, format, session.out());
         }
     }
 

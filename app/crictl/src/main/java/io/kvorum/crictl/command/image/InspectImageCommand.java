@@ -51,7 +51,7 @@ public final class InspectImageCommand extends Subcommand {
                 statuses.add(Statuses.of(response.getImage()), response.getInfoMap());
             }
         }
-        statuses.print(format, session.out());
+        show.print(statuses, session.out());
     }
 
     private void describe(ImageStatusResponse response) {

@@ -48,7 +48,7 @@ public final class InspectPodCommand extends Subcommand {
                 statuses.add(tree, response.getInfoMap());
             }
         }
-        statuses.print(format, session.out());
+        show.print(statuses, session.out());
     }
 
     private void describe(PodSandboxStatusResponse response) {
