@@ -50,7 +50,7 @@ public final class NodeOptions {
     static final Option<Boolean> WITH_NODE_ID =
             NODE.flag("with-node-id", BOOLEAN).help("Append a random ID, stored on this host, to the node name");
     static final Option<String> NODE_LABEL =
-            NODE.flag("node-label", LIST).help("Labels to register the node with, as key=value");
+            NODE.flag("node-label", LIST).help("Labels to set on the node at each start, as key=value");
     static final Option<String> NODE_TAINT =
             NODE.flag("node-taint", LIST).help("Taints to register the node with, as key=value:effect");
     static final Option<String> NODE_IP = NODE.flag("node-ip", IP_ADDRESSES)
