@@ -29,6 +29,15 @@ public final class RuleCounter {
         return GENERATION.get(0, "").orElseThrow().number(NFTA_GEN_ID);
     }
 
+    /** Runs exactly one transaction of the table's owner. It causes no count unless there was another transaction. */
+    public void ignoring(Runnable transaction) {
+        boolean wasCounted = generation() == countedGeneration;
+        transaction.run();
+        if (wasCounted && generation() == countedGeneration + 1) {
+            countedGeneration++;
+        }
+    }
+
     public boolean hasFewerThan(LongSupplier expected) {
         long startNanos = System.nanoTime();
         int generation = generation();

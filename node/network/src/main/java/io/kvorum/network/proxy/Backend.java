@@ -1,4 +1,12 @@
 package io.kvorum.network.proxy;
 
-/** An endpoint of a Service port; {@code local} is true if it is on this node. */
-record Backend(String address, int port, boolean local) {}
+/**
+ * An endpoint of a Service port.
+ *
+ * @param isOnOtherNode false also for an endpoint that names no node, which may be a pod of this one
+ */
+record Backend(String address, int port, boolean local, boolean isOnOtherNode) {
+    Backend(String address, int port, boolean local) {
+        this(address, port, local, !local);
+    }
+}

@@ -10,7 +10,6 @@ import io.kvorum.process.Command;
 import io.kvorum.process.CommandFailed;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,7 +41,7 @@ final class ConntrackCleanup {
     /** The listeners as they were when their entries were last compared with them. */
     private Map<UdpListener, Set<UdpListener.Target>> compared = Map.of();
 
-    private SortedSet<String> backends = Collections.emptySortedSet();
+    private List<ServicePortRules> previousRules = List.of();
     private boolean isFailing;
 
     ConntrackCleanup(IpFamily family) {
@@ -87,15 +86,21 @@ final class ConntrackCleanup {
      * that is being opened gets a reachable backend.
      */
     private void resetFlowsTo(List<ServicePortRules> rules, Set<String> silent) {
-        SortedSet<String> replaced = new TreeSet<>(backends);
-        backends = rules.stream()
-                .flatMap(rule -> rule.backends().stream())
-                .map(Backend::address)
-                .collect(Collectors.toCollection(TreeSet::new));
-        replaced.removeAll(backends);
-        replaced.retainAll(silent);
+        SortedSet<String> replaced = usedAmong(silent, previousRules);
+        replaced.removeAll(usedAmong(silent, rules));
+        previousRules = rules;
         replaced.forEach(address ->
                 conntrack(List.of("-D", "--dst-nat=" + UrlHost.of(address))).run());
+    }
+
+    private static SortedSet<String> usedAmong(Set<String> addresses, List<ServicePortRules> rules) {
+        return addresses.isEmpty()
+                ? new TreeSet<>()
+                : rules.stream()
+                        .flatMap(rule -> rule.backends().stream())
+                        .map(Backend::address)
+                        .filter(addresses::contains)
+                        .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Lists the table only if a listener has changed. A removed listener has no valid target. */

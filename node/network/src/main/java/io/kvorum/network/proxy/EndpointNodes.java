@@ -9,12 +9,14 @@ import io.kvorum.network.RuleValues;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,7 @@ final class EndpointNodes {
 
     private final String ownNode;
     private final SortedMap<String, InetSocketAddress> kubelets = new TreeMap<>();
-    private final Map<String, String> nodesByAddress = new HashMap<>();
+    private final Map<String, String> serversByAddress = new HashMap<>();
 
     EndpointNodes(String ownNode, List<Node> nodes) {
         this.ownNode = ownNode;
@@ -33,7 +35,7 @@ final class EndpointNodes {
                 String name = node.getMetadata().getName();
                 kubelets.put(name, kubelet);
                 if (NodeClaims.isServer(node)) {
-                    NodeClaims.addresses(node).forEach(address -> nodesByAddress.put(address, name));
+                    NodeClaims.addresses(node).forEach(address -> serversByAddress.put(address, name));
                 }
             });
         }
@@ -75,24 +77,29 @@ final class EndpointNodes {
                 .toList();
     }
 
+    Map<String, String> serversByAddress() {
+        return Map.copyOf(serversByAddress);
+    }
+
     /** API server endpoints have no node name, so they are matched by address. An agent could report any address. */
     Optional<String> of(Endpoint endpoint) {
         return Optional.ofNullable(endpoint.getNodeName())
                 .or(() -> endpoint.getAddresses().stream()
-                        .map(nodesByAddress::get)
+                        .map(serversByAddress::get)
                         .flatMap(Stream::ofNullable)
                         .findFirst());
     }
 
     /** The other nodes that host Service endpoints, with the address to probe. */
     SortedMap<String, InetSocketAddress> others(List<EndpointSlice> slices) {
+        Set<String> names = new HashSet<>();
+        for (EndpointSlice slice : slices) {
+            for (Endpoint endpoint : Objects.requireNonNullElse(slice.getEndpoints(), List.<Endpoint>of())) {
+                of(endpoint).ifPresent(names::add);
+            }
+        }
         SortedMap<String, InetSocketAddress> others = new TreeMap<>(kubelets);
-        others.keySet()
-                .retainAll(slices.stream()
-                        .flatMap(slice -> Stream.ofNullable(slice.getEndpoints()))
-                        .flatMap(List::stream)
-                        .flatMap(endpoint -> of(endpoint).stream())
-                        .collect(Collectors.toSet()));
+        others.keySet().retainAll(names);
         others.remove(ownNode);
         return others;
     }

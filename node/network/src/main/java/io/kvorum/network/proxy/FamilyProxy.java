@@ -54,6 +54,12 @@ final class FamilyProxy implements AutoCloseable {
     private final KernelSettings loopback = KernelSettings.loopback();
     private final ServiceExclusions exclusions = new ServiceExclusions();
     private final ConntrackCleanup flows;
+    private final SyncCache<String, ServiceChains> chains = new SyncCache<>();
+
+    private SyncCache<ObjectKey, List<ServicePortRules>> ports = new SyncCache<>();
+
+    /** The values that the cached ports depend on, apart from their Services and EndpointSlices. */
+    private List<Object> environment = List.of();
 
     /** The rules in the kernel; null if unknown. */
     private @Nullable NftTable loaded;
@@ -111,24 +117,23 @@ final class FamilyProxy implements AutoCloseable {
                 .toList();
     }
 
-    private List<Node> nodesOf(List<EndpointSlice> allSlices) {
-        return allSlices.stream()
-                .flatMap(slice -> EndpointNodes.references(slice).stream())
-                .distinct()
-                .flatMap(reference -> cluster.nodes().byIndex(ServiceProxy.BY_NODE, reference).stream())
-                .toList();
-    }
-
     private Update translate(List<Service> allServices, List<EndpointSlice> stored) {
         Node own = cluster.nodes().find(ObjectKey.ofCluster(config.nodeName())).orElse(null);
-        EndpointNodes endpointNodes = new EndpointNodes(config.nodeName(), nodesOf(stored));
+        EndpointNodes endpointNodes =
+                new EndpointNodes(config.nodeName(), cluster.nodes().all());
         Set<String> silent = new HashSet<>(cluster.prober().unreachable());
         Set<String> starting = cluster.prober().starting();
         silent.removeAll(starting);
         var usable = new UsableEndpoints(endpointNodes, silent, starting);
-        addEndpoints(usable, allServices, stored);
+        Set<String> stopped = cluster.prober().stopped();
+        addEndpoints(usable, allServices, stored, stopped);
         List<EndpointSlice> allSlices = usable.slices();
-        ServiceTable table = new ServiceTable(config, ServiceProxy.zone(own), usable::isUsable);
+        List<Object> now = List.of(ServiceProxy.zone(own), silent, starting, stopped, endpointNodes.serversByAddress());
+        if (!now.equals(environment)) {
+            environment = now;
+            ports = new SyncCache<>();
+        }
+        ServiceTable table = new ServiceTable(config, ServiceProxy.zone(own), usable::isUsable, ports);
         List<Service> overBudget = new ArrayList<>();
         var guard = new ListenerGuard(
                 config,
@@ -148,14 +153,15 @@ final class FamilyProxy implements AutoCloseable {
                 rules,
                 overBudget,
                 next,
-                NftTableBuilder.table(rules, config, BalancerScope.of(own), next, localPods.staleAddresses()),
+                NftTableBuilder.table(rules, config, BalancerScope.of(own), next, localPods.staleAddresses(), chains),
                 usable.unreachableAddresses(),
                 endpointNodes.others(allSlices),
                 guard.filter(table.healthChecks(allServices, rules)),
                 guard.rejections());
     }
 
-    private void addEndpoints(UsableEndpoints usable, List<Service> allServices, List<EndpointSlice> stored) {
+    private void addEndpoints(
+            UsableEndpoints usable, List<Service> allServices, List<EndpointSlice> stored, Set<String> stopped) {
         var actual = new ActualEndpoints(config.nodeName(), localPods);
         Map<Optional<ObjectKey>, List<EndpointSlice>> byService =
                 stored.stream().collect(Collectors.groupingBy(ServiceTable::service));
@@ -165,7 +171,7 @@ final class FamilyProxy implements AutoCloseable {
             if (key.equals(ServiceTable.API_SERVERS)) {
                 usable.addApiServers(
                         ofService,
-                        cluster.prober().stopped(),
+                        stopped,
                         config.controlPlane().addresses().stream().findFirst());
             } else {
                 usable.add(inFamily(actual.of(service, ofService)));
@@ -182,8 +188,10 @@ final class FamilyProxy implements AutoCloseable {
 
     private void load(NftTable wanted) {
         String script = loaded == null ? NftScript.whole(wanted) : NftScript.change(loaded, wanted);
-        loaded = null; // After a failure, the next attempt replaces the whole table.
-        NftTables.load(config.family(), script);
+        if (!script.isEmpty()) {
+            loaded = null; // After a failure, the next attempt replaces the whole table.
+            counter.ignoring(() -> NftTables.load(config.family(), script));
+        }
         loaded = wanted;
         isServing = true;
         if (config.leadsServices() && config.family() == IpFamily.IPV4) {

@@ -1,26 +1,19 @@
 package io.kvorum.network.proxy;
 
 import io.kvorum.model.IpFamily;
-import io.kvorum.model.Sha256;
-import io.kvorum.model.UrlHost;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Builds the nftables table from Service ports. Names are derived from content, so that an unchanged Service has unchanged
- * rules. Pure; single use.
+ * Builds the nftables table: the maps that lead to the {@link ServiceChains} of each port. Pure; single use.
  *
  * <pre>
  *   addresses:  cluster address -> in-X ; load balancer -> lb-X -> out-X
  *   external-addresses: external IP -> out-X
  *   balancer-ports: any address of the node -> lb-X -> out-X
- *   node-ports: -> out-X ; out-X of a Local Service: in-cluster clients -> all-X
- *   in-X, all-X, out-X -> ep-X-Y: dnat
+ *   node-ports: -> out-X
  * </pre>
  */
 final class NftTableBuilder {
@@ -34,7 +27,6 @@ final class NftTableBuilder {
     static final String MARK = "meta mark set meta mark or 0x4000";
     private static final String REFUSE = "goto refuse";
 
-    private final String clusterCidr;
     private final ProxyConfig config;
     private final BalancerScope scope;
     private final SortedMap<String, String> balancerPorts = new TreeMap<>();
@@ -47,7 +39,7 @@ final class NftTableBuilder {
     private final SortedMap<String, Integer> affinitySets = new TreeMap<>();
 
     private NftTableBuilder(ProxyConfig config, BalancerScope scope) {
-        this.clusterCidr = config.clusterCidr();
+
         this.config = config;
         this.scope = scope;
     }
@@ -57,7 +49,7 @@ final class NftTableBuilder {
     }
 
     static NftTable table(List<ServicePortRules> rules, ProxyConfig config, BalancerScope scope, FailFast failFast) {
-        return table(rules, config, scope, failFast, List.of());
+        return table(rules, config, scope, failFast, List.of(), new SyncCache<>());
     }
 
     /** @param stalePods pod addresses to which connections are reset, unless this node's rules chose the address */
@@ -66,7 +58,8 @@ final class NftTableBuilder {
             ProxyConfig config,
             BalancerScope scope,
             FailFast failFast,
-            List<String> stalePods) {
+            List<String> stalePods,
+            SyncCache<String, ServiceChains> cache) {
         NftTableBuilder builder = new NftTableBuilder(config, scope);
         builder.chains.put("balancers", routable(config.family(), scope.chain(config.family(), BALANCER_PORTS)));
         builder.chains.put(
@@ -82,7 +75,10 @@ final class NftTableBuilder {
                                         .formatted(String.join(", ", stalePods))));
         builder.chains.put("loopback", NftScript.loopbackGuard(config.family()));
         config.clusterDns().get().ifPresent(builder::addDns);
-        rules.forEach(builder::add);
+        cache.startSync();
+        for (ServicePortRules rule : rules) {
+            builder.add(rule, cache.get(rule.name(), List.of(rule), () -> new ServiceChains(rule, config)));
+        }
         // If two Services claim one external address, the first Service gets the address, and the reject rules of the
         // second must not apply to it.
         builder.rejections.keySet().removeAll(builder.addresses.keySet());
@@ -114,66 +110,35 @@ final class NftTableBuilder {
         addresses.putAll(dns.verdicts(servesDirectQueries));
     }
 
-    private void add(ServicePortRules rule) {
-        String id = id(rule.name());
+    private void add(ServicePortRules rule, ServiceChains own) {
+        own.addTo(chains, affinitySets);
         String listener = rule.listener(rule.clusterAddress());
+        String rejection = rule.backends().isEmpty() ? REFUSE : "drop";
         if (!addresses.containsKey(listener)) {
             if (rule.internalBackends().isEmpty()) {
-                rejections.put(listener, rule.backends().isEmpty() ? REFUSE : "drop");
+                rejections.put(listener, rejection);
             } else {
-                addresses.put(listener, "goto in-" + id);
-                chains.put("in-" + id, forCluster(rule, rule.internalBackends(), id));
+                addresses.put(listener, own.insideVerdict());
             }
         }
-        if (!rule.outside().isEmpty()) {
-            addOutside(rule, id);
+        if (rule.outside().isEmpty()) {
+            return;
         }
-    }
-
-    private List<String> forCluster(ServicePortRules rule, List<Backend> backends, String id) {
-        List<String> lines = new ArrayList<>();
-        lines.add(config.options().masqueradesAll() ? MARK : "ip saddr != " + clusterCidr + " " + MARK);
-        lines.addAll(choice(rule, backends, id));
-        return lines;
-    }
-
-    private void addOutside(ServicePortRules rule, String id) {
-        ServicePortRules.Outside outside = rule.outside();
-        List<String> lines = new ArrayList<>();
         if (!rule.backends().isEmpty()) {
-            if (outside.local()) {
-                chains.put("all-" + id, forCluster(rule, rule.backends(), id));
-                lines.add("ip saddr " + clusterCidr + " goto all-" + id);
-                lines.add("fib saddr type local goto all-" + id);
-                if (rule.localBackends().isEmpty()) {
-                    outside.virtualAddresses().forEach(address -> lines.add("ip daddr " + address + " goto all-" + id));
-                } else {
-                    lines.addAll(choice(rule, rule.localBackends(), id));
-                }
-            } else {
-                lines.add(MARK);
-                lines.addAll(choice(rule, rule.backends(), id));
-            }
-            chains.put("out-" + id, lines);
-            leadOutside(rule, id);
+            leadOutside(rule, own);
         }
         if (rule.backends().isEmpty()
-                || (outside.local() && rule.localBackends().isEmpty())) {
-            rejectOutside(rule, rule.backends().isEmpty() ? REFUSE : "drop");
+                || (rule.outside().local() && rule.localBackends().isEmpty())) {
+            rejectOutside(rule, rejection);
         }
     }
 
-    private void leadOutside(ServicePortRules rule, String id) {
+    private void leadOutside(ServicePortRules rule, ServiceChains own) {
         ServicePortRules.Outside outside = rule.outside();
         outside.externalAddresses()
-                .forEach(each -> externalAddresses.putIfAbsent(rule.listener(each), "goto out-" + id));
-        outside.nodePort().ifPresent(port -> nodePorts.putIfAbsent(nodePort(rule, port), "goto out-" + id));
-        String balanced = "goto out-" + id;
-        if (!outside.sourceRanges().isEmpty() && !outside.balancerAddresses().isEmpty()) {
-            String ranges = String.join(", ", outside.sourceRanges());
-            chains.put("lb-" + id, List.of("ip saddr != { " + ranges + " } drop", "goto out-" + id));
-            balanced = "goto lb-" + id;
-        }
+                .forEach(each -> externalAddresses.putIfAbsent(rule.listener(each), own.outsideVerdict()));
+        outside.nodePort().ifPresent(port -> nodePorts.putIfAbsent(nodePort(rule, port), own.outsideVerdict()));
+        String balanced = own.balancerVerdict();
         for (String each : outside.balancerAddresses()) {
             boolean isOwn = each.equals(config.nodeAddress())
                     || config.externalAddresses().contains(each);
@@ -199,49 +164,5 @@ final class NftTableBuilder {
 
     private static String nodePort(ServicePortRules rule, int port) {
         return rule.protocol() + " . " + port;
-    }
-
-    private List<String> choice(ServicePortRules rule, List<Backend> backends, String id) {
-        List<String> names =
-                backends.stream().map(backend -> endpoint(rule, backend, id)).toList();
-        List<String> lines = new ArrayList<>();
-        rule.affinitySeconds()
-                .ifPresent(seconds -> names.forEach(
-                        name -> lines.add("ip saddr @" + affinitySet(name, seconds) + " goto ep-" + name)));
-        String map = IntStream.range(0, names.size())
-                .mapToObj(i -> i + " : goto ep-" + names.get(i))
-                .collect(Collectors.joining(", "));
-        lines.add(
-                names.size() == 1
-                        ? "goto ep-" + names.getFirst()
-                        : config.options().scheduler().expression(names.size()) + " vmap { " + map + " }");
-        return lines;
-    }
-
-    /**
-     * Returns the name of an endpoint's session affinity set. The timeout is part of the name, because the kernel cannot change the
-     * timeout of an existing set.
-     */
-    private static String affinitySet(String endpoint, int seconds) {
-        return "stay-" + endpoint + "-" + seconds;
-    }
-
-    /** Creates the chain of one backend and returns its name without the prefix. Hairpin traffic is masqueraded. */
-    private String endpoint(ServicePortRules rule, Backend backend, String id) {
-        String name = id + "-" + id(backend.address() + ":" + backend.port());
-        List<String> lines = new ArrayList<>();
-        lines.add("ip saddr " + backend.address() + " " + MARK);
-        rule.affinitySeconds().ifPresent(seconds -> {
-            affinitySets.put(affinitySet(name, seconds), seconds);
-            lines.add("update @" + affinitySet(name, seconds) + " { ip saddr }");
-        });
-        lines.add(
-                "meta l4proto " + rule.protocol() + " dnat to " + UrlHost.of(backend.address()) + ":" + backend.port());
-        chains.put("ep-" + name, lines);
-        return name;
-    }
-
-    private static String id(String name) {
-        return Sha256.hex(name).substring(0, 12);
     }
 }

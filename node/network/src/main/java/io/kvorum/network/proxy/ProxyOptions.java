@@ -34,6 +34,11 @@ public record ProxyOptions(
                 case SOURCE_HASH -> "jhash ip saddr mod " + backends + " seed 0x1";
             };
         }
+
+        /** Returns an nft match for a backend, for packets that the matches of the earlier backends did not select. */
+        String selects(int index, int backends) {
+            return this == SOURCE_HASH ? expression(backends) + " == " + index : expression(backends - index) + " == 0";
+        }
     }
 
     public ProxyOptions {

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,16 +46,15 @@ public final class ServiceProxy implements AutoCloseable {
 
     private static final String ZONE = "topology.kubernetes.io/zone";
     /** Changes come in bursts, which are batched into one transaction. */
-    private static final Duration GATHER = Duration.ofMillis(50);
+    private static final Duration GATHER = Duration.ofMillis(10);
 
-    /**
-     * The pause between syncs, per endpoint. Finding the changed rules visits every endpoint, so a larger cluster pauses longer and
-     * handles more changes at a time.
-     */
-    private static final Duration PAUSE_PER_ENDPOINT = Duration.ofNanos(50_000);
+    /** The pause after a sync, as a multiple of its duration, so that a large cluster handles more changes at a time. */
+    private static final int PAUSE_FACTOR = 5;
 
-    private static final int MAX_PAUSE_ENDPOINTS = 40_000;
-    static final String BY_NODE = "proxy-node";
+    /** Keeps a slow sync from delaying the failover of a small site. */
+    private static final Duration MAX_PAUSE_PER_SLICE = Duration.ofNanos(300_000);
+
+    private static final String BY_NODE = "proxy-node";
     static final String BY_ADDRESS = "proxy-address";
     private static final int MAX_EVENTS_PER_SYNC = 20;
 
@@ -121,7 +121,7 @@ public final class ServiceProxy implements AutoCloseable {
             }
         });
         slices.addIndex(BY_NODE, slice -> orNone(() -> EndpointNodes.references(slice)));
-        nodes.addIndex(BY_NODE, node -> orNone(() -> EndpointNodes.references(node)));
+
         nodes.addIndex(BY_ADDRESS, NodeClaims::addresses);
         services.addIndex(BY_ADDRESS, service -> orNone(() -> ServiceTable.outsideAddresses(service)));
         sources.localPods().onChange(changes::signal);
@@ -218,10 +218,12 @@ public final class ServiceProxy implements AutoCloseable {
             List<Service> allServices = config.leadsServices() ? services.all() : List.of();
             apply(allServices, allSlices);
             triggerTimes.removeOldest(triggers.size());
-            listener.synced(Duration.ofNanos(System.nanoTime() - startNanos), triggers);
+            Duration duration = Duration.ofNanos(System.nanoTime() - startNanos);
+            listener.synced(duration, triggers);
             health.synced();
             ruleFailure = Optional.empty();
-            return pause(allSlices);
+            return Collections.min(
+                    List.of(duration.multipliedBy(PAUSE_FACTOR), MAX_PAUSE_PER_SLICE.multipliedBy(allSlices.size())));
         } catch (RuntimeException failure) {
 
             listener.failed(Duration.ofNanos(System.nanoTime() - startNanos));
@@ -233,15 +235,6 @@ public final class ServiceProxy implements AutoCloseable {
             }
             throw failure;
         }
-    }
-
-    private static Duration pause(List<EndpointSlice> allSlices) {
-        long endpoints = allSlices.stream()
-                .mapToLong(slice -> slice.getEndpoints() == null
-                        ? 1
-                        : 1 + slice.getEndpoints().size())
-                .sum();
-        return PAUSE_PER_ENDPOINT.multipliedBy(Math.min(endpoints, MAX_PAUSE_ENDPOINTS));
     }
 
     private void apply(List<Service> allServices, List<EndpointSlice> allSlices) {

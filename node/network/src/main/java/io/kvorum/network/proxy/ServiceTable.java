@@ -47,15 +47,26 @@ final class ServiceTable {
     private final ProxyConfig node;
     private final TopologyHints near;
     private final Predicate<Endpoint> answers;
+    private final SyncCache<ObjectKey, List<ServicePortRules>> cache;
 
     /**
      * @param zone the node's zone; empty if it has no zone label
      * @param answers tests whether an endpoint's node is reachable
+     * @param cache must have been used only with the same zone and the same reachability
      */
-    ServiceTable(ProxyConfig node, Optional<String> zone, Predicate<Endpoint> answers) {
+    ServiceTable(
+            ProxyConfig node,
+            Optional<String> zone,
+            Predicate<Endpoint> answers,
+            SyncCache<ObjectKey, List<ServicePortRules>> cache) {
+        this.cache = cache;
         this.node = node;
         this.near = new TopologyHints(node.nodeName(), zone);
         this.answers = answers;
+    }
+
+    ServiceTable(ProxyConfig node, Optional<String> zone, Predicate<Endpoint> answers) {
+        this(node, zone, answers, new SyncCache<>());
     }
 
     /** Returns the Service that the EndpointSlice belongs to. Only the API servers' own slice belongs to their Service. */
@@ -69,7 +80,7 @@ final class ServiceTable {
 
     /** @param overBudget receives each Service that is omitted because its namespace needs too many rules */
     List<ServicePortRules> rules(List<Service> services, List<EndpointSlice> slices, Consumer<Service> overBudget) {
-        Map<ObjectKey, List<EndpointSlice>> byService = new TreeMap<>();
+        Map<ObjectKey, List<EndpointSlice>> byService = new HashMap<>();
         for (EndpointSlice slice : slices) {
             service(slice)
                     .filter(service -> node.family().toString().equals(slice.getAddressType()))
@@ -79,12 +90,12 @@ final class ServiceTable {
         }
         List<ServicePortRules> rules = new ArrayList<>();
         Map<String, Long> used = new HashMap<>();
+        cache.startSync();
         for (Service service : services.stream().sorted(OLDEST_FIRST).toList()) {
             ObjectKey key = ObjectKey.of(service);
             List<EndpointSlice> own = byService.getOrDefault(key, List.of());
-            Optional<String> address =
-                    addresses(ServiceAddresses.clusterIps(service)).stream().findFirst();
-            if (address.isEmpty() || hasAnotherProxy(service)) {
+            if (hasAnotherProxy(service)
+                    || addresses(ServiceAddresses.clusterIps(service)).isEmpty()) {
                 continue;
             }
             long total = used.getOrDefault(key.namespace(), 0L) + ruleCount(service, own);
@@ -93,12 +104,20 @@ final class ServiceTable {
                 continue;
             }
             used.put(key.namespace(), total);
-            for (ServicePort port : service.getSpec().getPorts()) {
-                rule(address.get(), service, port, own).ifPresent(rules::add);
-            }
+            List<Object> inputs = new ArrayList<>(own);
+            inputs.add(service);
+            rules.addAll(cache.get(key, inputs, () -> rules(service, own)));
         }
         rules.sort(Comparator.comparing(ServicePortRules::name));
         return rules;
+    }
+
+    private List<ServicePortRules> rules(Service service, List<EndpointSlice> slices) {
+        return addresses(ServiceAddresses.clusterIps(service)).stream()
+                .limit(1)
+                .flatMap(address -> service.getSpec().getPorts().stream()
+                        .flatMap(port -> rule(address, service, port, slices).stream()))
+                .toList();
     }
 
     private List<String> addresses(List<String> texts) {
@@ -263,10 +282,11 @@ final class ServiceTable {
                         .filter(node.family()::includes);
                 if (target.isPresent() && address.isPresent() && (isReady || serves)) {
                     (isReady ? ready : ending).add(endpoint);
+                    boolean isLocal = node.nodeName().equals(endpoint.getNodeName());
                     targets.put(
                             endpoint,
                             new Backend(
-                                    address.get(), target.get(), node.nodeName().equals(endpoint.getNodeName())));
+                                    address.get(), target.get(), isLocal, !isLocal && endpoint.getNodeName() != null));
                 }
             }
         }

@@ -60,8 +60,37 @@ class NftScriptTest {
         assertThat(NftScript.whole(table(WEB)))
                 .containsPattern("10\\.43\\.0\\.7 \\. tcp \\. 80 : goto in-[0-9a-f]{12}")
                 .containsPattern("tcp \\. 30080 : goto out-[0-9a-f]{12}")
-                .contains("numgen random mod 2 vmap")
+                .contains("numgen random mod 2 == 0 goto ep-")
                 .contains("meta l4proto tcp dnat to 10.42.0.5:8080");
+    }
+
+    @Test
+    void onlyABackendThatMayBeItsOwnClientHasAChain() {
+        var unplaced = new Backend("10.42.0.9", 8080, false, false);
+        String script = NftScript.whole(table(withoutAffinity(List.of(HERE, unplaced, THERE))));
+
+        assertThat(script)
+                .contains("ip saddr 10.42.0.5 meta mark", "ip saddr 10.42.0.9 meta mark")
+                .containsPattern("in-\\w+ meta l4proto tcp dnat to 10.42.1.6:8080")
+                .doesNotContain("ip saddr 10.42.1.6");
+    }
+
+    @Test
+    void aLargeServiceSelectsItsBackendWithAMap() {
+        assertThat(NftScript.whole(table(large())))
+                .contains("numgen random mod 17 vmap")
+                .doesNotContain("== 0");
+    }
+
+    private static ServicePortRules large() {
+        return withoutAffinity(IntStream.rangeClosed(0, ServiceChains.MAX_SEQUENTIAL)
+                .mapToObj(i -> new Backend("10.42.1." + i, 80, false))
+                .toList());
+    }
+
+    private static ServicePortRules withoutAffinity(List<Backend> backends) {
+        return new ServicePortRules(
+                "default/web:80/tcp", "tcp", "10.43.0.7", 80, Outside.NONE, backends, false, Optional.empty());
     }
 
     @Test
@@ -132,6 +161,8 @@ class NftScriptTest {
         assumeTrue(canMakeNamespaces(), "this machine cannot make network namespaces");
         List<NftTable> states = List.of(
                 table(),
+                table(large()),
+                table(withoutAffinity(List.of(HERE, THERE))),
                 table(WEB),
                 table(WEB, EMPTY),
                 table(web(List.of(HERE), 600), EMPTY),

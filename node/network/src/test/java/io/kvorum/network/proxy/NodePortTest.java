@@ -148,7 +148,12 @@ class NodePortTest {
         hosts.load(
                 "node",
                 NftScript.whole(NftTableBuilder.table(
-                        List.of(rule), CONFIG, BalancerScope.ALL, FailFast.NONE, List.of("10.42.0.77"))));
+                        List.of(rule),
+                        CONFIG,
+                        BalancerScope.ALL,
+                        FailFast.NONE,
+                        List.of("10.42.0.77"),
+                        new SyncCache<>())));
         hosts.load(
                 "other",
                 "table ip test { chain input { type filter hook input priority 0; ip protocol icmp drop; }; }");

@@ -189,7 +189,7 @@ class ProxyTrafficTest {
                 WEB,
                 80,
                 new ServicePortRules.Outside(Optional.of(30080), List.of(), List.of(), List.of(), false),
-                List.of(new Backend(NodeWithPod.POD, 81, true), new Backend(NodeWithPod.POD, 82, true)),
+                List.of(new Backend(NodeWithPod.POD, 81, true), new Backend(NodeWithPod.POD, 82, false)),
                 false,
                 Optional.empty());
         return NftTableBuilder.table(List.of(web), config, scope, FailFast.NONE);
