@@ -1,5 +1,6 @@
 package io.kvorum.client.informer;
 
+import io.kvorum.client.ObjectKey;
 import java.util.Optional;
 
 /** The objects that an informer caches: all of a kind, or those selected by a namespace, a field, or both. */
@@ -11,6 +12,10 @@ public record InformerScope(Optional<String> namespace, Optional<Field> field) {
 
     public static InformerScope namespace(String namespace) {
         return new InformerScope(Optional.of(namespace), Optional.empty());
+    }
+
+    public static InformerScope object(ObjectKey key) {
+        return new InformerScope(Optional.of(key.namespace()), Optional.of(new Field("metadata.name", key.name())));
     }
 
     public static InformerScope field(String path, String value) {

@@ -28,7 +28,7 @@ public final class ServerListWatcher implements AutoCloseable {
     public ServerListWatcher(KubernetesClient client, Consumer<List<ServerAddress>> told) {
         this.told = told;
         this.informers = new Informers(client);
-        this.slices = informers.of(EndpointSlice.class, InformerScope.namespace("default"));
+        this.slices = informers.of(EndpointSlice.class, InformerScope.object(SLICE));
         slices.onChange((before, after) -> tell());
         this.task =
                 BackgroundTask.named("server-list").every(Duration.ofSeconds(1)).build(this::awaitFirstList);

@@ -110,12 +110,9 @@ final class PodRuntime implements AutoCloseable {
         this.runtime = context.runtime();
         this.meters = KubeletMeters.create(runtime.callMeters());
         this.volumeStatistics = new CsiVolumeStatistics(config.paths(), csiDrivers);
-        // Services are listed before pods, because they are part of a container's environment.
-        Informers serviceInformers =
-                parts.started("service informer", new Informers(context.api().client()));
         Informers podInformers = new Informers(context.api().client());
         this.podInformer = podInformers.of(Pod.class, InformerScope.field("spec.nodeName", context.nodeName()));
-        var objects = new ApiObjects(context.api(), serviceInformers.of(Service.class), context.clock());
+        var objects = new ApiObjects(context.api(), context.proxyInformers().of(Service.class), context.clock());
         ImagePulls pulls = imagePulls(objects);
         this.volumes = podVolumes(objects, pulls);
         var cgroupManager = new CgroupManager(
@@ -153,8 +150,8 @@ final class PodRuntime implements AutoCloseable {
                 .await(network::awaitConfigured)
                 .await(runtime::awaitImages)
                 .then(staticPodsTask::start)
+                // This includes the list of Services, which are part of a container's environment.
                 .await(network::awaitRunning)
-                .list(serviceInformers)
                 .list(podInformers)
                 .await(staticPodsKnown::await)
                 .then(storageEviction::start)

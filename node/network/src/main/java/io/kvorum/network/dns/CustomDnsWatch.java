@@ -2,6 +2,7 @@ package io.kvorum.network.dns;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.InformerScope;
 import io.kvorum.client.informer.Informers;
 import java.time.Duration;
@@ -54,7 +55,7 @@ final class CustomDnsWatch implements Supplier<CustomDns>, AutoCloseable {
     }
 
     private static InformerScope named(String name) {
-        return new InformerScope(Optional.of(NAMESPACE), Optional.of(new InformerScope.Field("metadata.name", name)));
+        return InformerScope.object(new ObjectKey(NAMESPACE, name));
     }
 
     private static SortedMap<String, String> data(@Nullable ConfigMap map) {

@@ -31,7 +31,10 @@ public final class LoadBalancer implements AutoCloseable {
     private static final int BACKLOG = 128;
     /** The delay before checking a server again after one failed check. */
     private static final Duration DOUBT = Duration.ofMillis(50);
-    /** A server without connections is checked less often. If it has failed unnoticed, a connection loses one connect timeout. */
+    /**
+     * A server without connections is checked less often: if it has failed unnoticed, a connection loses one connect timeout. So is the
+     * only server, which all agents check and none can replace.
+     */
     private static final int STANDBY_FACTOR = 6;
 
     private static final Comparator<Choice> PREFERENCE = Comparator.comparing(Choice::standing)
@@ -54,6 +57,7 @@ public final class LoadBalancer implements AutoCloseable {
     private volatile ServerSocket listener;
 
     private volatile boolean closed;
+    private volatile boolean hasAlternatives = true;
     /** True from the start of an accept call until it returns a connection. Only the acceptor uses this and the next field. */
     private boolean isAcceptIncomplete;
 
@@ -148,6 +152,7 @@ public final class LoadBalancer implements AutoCloseable {
         }
         Set<ServerAddress> wanted = new TreeSet<>(servers);
         boolean isChanged = !listed().equals(wanted);
+        hasAlternatives = wanted.size() != 1;
         wanted.forEach(this::add);
         add(original);
         upstreams.values().forEach(each -> each.setLastResort(!wanted.contains(each.address())));
@@ -177,7 +182,9 @@ public final class LoadBalancer implements AutoCloseable {
 
     private Duration untilNextCheck(Upstream upstream) {
         Duration interval = config.timeout().checkEvery();
-        return upstream.isDoubted() ? DOUBT : interval.multipliedBy(upstream.isStandby() ? STANDBY_FACTOR : 1);
+        boolean canWait =
+                upstream.isStandby() || (!hasAlternatives && upstream.standing() == Upstream.Standing.SERVING);
+        return upstream.isDoubted() ? DOUBT : interval.multipliedBy(canWait ? STANDBY_FACTOR : 1);
     }
 
     private synchronized void checkSoon(ServerAddress address) {
