@@ -39,6 +39,9 @@ public record SiteListing(List<SiteSummary> sites) {
     private static final int MAX_SITES = 20_000;
     private static final int THREADS = 12;
 
+    /** The target {@code s3} is the folder {@code backups} beside a site's snapshots. */
+    private static final List<String> LAYOUTS = List.of(SiteSummaries.DIRECTORY, "backups/" + SiteSummaries.DIRECTORY);
+
     /** Reads the summaries in the target itself, and in the targets that are directly below it. */
     public static SiteListing read(BackupTarget target, S3Options s3, Instant now)
             throws IOException, InterruptedException {
@@ -61,7 +64,13 @@ public record SiteListing(List<SiteSummary> sites) {
                                 .map(name -> name + "/"))
                 .limit(MAX_SITES)
                 .toList();
-        List<String> names = inParallel(prefixes, prefix -> filesBelow(files, prefix)).stream()
+        // The sites of a chain have the same layout, and each wrong guess costs a request.
+        List<String> layouts =
+                filesBelow(files, prefixes.getLast(), LAYOUTS.subList(0, 1)).isEmpty() ? LAYOUTS.reversed() : LAYOUTS;
+        List<String> names = inParallel(
+                        prefixes,
+                        prefix -> filesBelow(files, prefix, prefix.isEmpty() ? LAYOUTS.subList(0, 1) : layouts))
+                .stream()
                 .flatMap(List::stream)
                 .limit(MAX_SITES)
                 .toList();
@@ -71,10 +80,10 @@ public record SiteListing(List<SiteSummary> sites) {
                 .toList());
     }
 
-    /** The target {@code s3} is the folder {@code backups} beside a site's snapshots. */
-    private static List<String> filesBelow(RepositoryFiles files, String prefix) throws IOException {
-        for (String directory :
-                List.of(prefix + SiteSummaries.DIRECTORY, prefix + "backups/" + SiteSummaries.DIRECTORY)) {
+    private static List<String> filesBelow(RepositoryFiles files, String prefix, List<String> layouts)
+            throws IOException {
+        for (String layout : layouts) {
+            String directory = prefix + layout;
             List<String> names;
             try {
                 names = files.directories(directory).stream()
@@ -83,7 +92,7 @@ public record SiteListing(List<SiteSummary> sites) {
             } catch (FileSystemException notADirectory) {
                 names = List.of();
             }
-            if (!names.isEmpty() || prefix.isEmpty()) {
+            if (!names.isEmpty()) {
                 return names;
             }
         }
