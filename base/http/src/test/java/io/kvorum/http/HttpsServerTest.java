@@ -388,7 +388,8 @@ class HttpsServerTest {
         HttpsServer closing = start(exchange -> exchange.respond(200, "text/plain", ascii("ok")));
         int port = port();
         try (SSLSocket inside = connect()) {
-            ask(inside);
+            // An earlier request could still be completing in the server, which would then close the connection.
+            inside.startHandshake();
 
             closing.rejectNew();
 
