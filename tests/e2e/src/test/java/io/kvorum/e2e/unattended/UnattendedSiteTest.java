@@ -133,7 +133,7 @@ final class UnattendedSiteTest {
         assertThat(site.attempt("h1", "k3s site set edge-failover=").exitCode())
                 .as("a change that every server overrides")
                 .isOne();
-        site.await("h2", "k3s site list /mnt/usb | tr -s ' '", "shop-17 healthy 0m 3/3");
+        site.await("h2", "k3s site list /mnt/usb | awk '{ print $1, $2, $4 }'", "shop-17 healthy 3/3");
     }
 
     @Test
