@@ -32,7 +32,6 @@ final class InfoCommand extends Subcommand {
 
     @Override
     public void act() {
-
         demandNoArguments();
         Output format = template.format(output);
         StatusResponse response = session.runtime().statusOf(!quiet);

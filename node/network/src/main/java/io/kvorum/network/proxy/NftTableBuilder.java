@@ -39,7 +39,6 @@ final class NftTableBuilder {
     private final SortedMap<String, Integer> affinitySets = new TreeMap<>();
 
     private NftTableBuilder(ProxyConfig config, BalancerScope scope) {
-
         this.config = config;
         this.scope = scope;
     }

@@ -32,7 +32,6 @@ public final class ImageFsInfoCommand extends Subcommand {
 
     @Override
     public void act() {
-
         demandNoArguments();
         Output format = template.format(output);
         ImageFsInfoResponse response = session.images().imageFsInfo();
