@@ -52,6 +52,8 @@ type agent struct {
 	kubelet, proxy *client
 	identity       tls.Certificate
 	podCIDR        netip.Prefix
+	// A kubelet reports one pod at a time.
+	reporting sync.Mutex
 }
 
 // join registers the node, and renews its lease and reports its status until the context ends.
@@ -174,6 +176,8 @@ func (a *agent) runPods(ctx context.Context, podCIDR string) {
 }
 
 func (a *agent) reportRunning(ctx context.Context, pod string, address netip.Addr) {
+	a.reporting.Lock()
+	defer a.reporting.Unlock()
 	var conditions []string
 	for _, name := range []string{"PodReadyToStartContainers", "Initialized", "ContainersReady", "Ready"} {
 		conditions = append(conditions, fmt.Sprintf(`{"type":%q,"status":"True","lastTransitionTime":%q}`, name, timestamp()))
