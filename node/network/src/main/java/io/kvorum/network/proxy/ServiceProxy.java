@@ -54,6 +54,8 @@ public final class ServiceProxy implements AutoCloseable {
     /** Keeps a slow sync from delaying the failover of a small site. */
     private static final Duration MAX_PAUSE_PER_SLICE = Duration.ofNanos(300_000);
 
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
+
     private static final String BY_NODE = "proxy-node";
     static final String BY_ADDRESS = "proxy-address";
     private static final int MAX_EVENTS_PER_SYNC = 20;
@@ -121,7 +123,6 @@ public final class ServiceProxy implements AutoCloseable {
             }
         });
         slices.addIndex(BY_NODE, slice -> orNone(() -> EndpointNodes.references(slice)));
-
         nodes.addIndex(BY_ADDRESS, NodeClaims::addresses);
         services.addIndex(BY_ADDRESS, service -> orNone(() -> ServiceTable.outsideAddresses(service)));
         sources.localPods().onChange(changes::signal);
@@ -222,8 +223,10 @@ public final class ServiceProxy implements AutoCloseable {
             listener.synced(duration, triggers);
             health.synced();
             ruleFailure = Optional.empty();
-            return Collections.min(
-                    List.of(duration.multipliedBy(PAUSE_FACTOR), MAX_PAUSE_PER_SLICE.multipliedBy(allSlices.size())));
+            return Collections.min(List.of(
+                    duration.multipliedBy(PAUSE_FACTOR),
+                    MAX_PAUSE_PER_SLICE.multipliedBy(allSlices.size()),
+                    MAX_PAUSE));
         } catch (RuntimeException failure) {
 
             listener.failed(Duration.ofNanos(System.nanoTime() - startNanos));
