@@ -39,7 +39,7 @@ public record SiteListing(List<SiteSummary> sites) {
     private static final int MAX_SITES = 20_000;
     private static final int THREADS = 12;
 
-    /** The target {@code s3} is the folder {@code backups} beside a site's snapshots. */
+    /** The target {@code s3} adds the prefix {@code backups/} to the location of a site's snapshots. */
     private static final List<String> LAYOUTS = List.of(SiteSummaries.DIRECTORY, "backups/" + SiteSummaries.DIRECTORY);
 
     /** Reads the summaries in the target itself, and in the targets that are directly below it. */

@@ -94,8 +94,9 @@ final class ServiceTable {
         for (Service service : services.stream().sorted(OLDEST_FIRST).toList()) {
             ObjectKey key = ObjectKey.of(service);
             List<EndpointSlice> own = byService.getOrDefault(key, List.of());
-            if (hasAnotherProxy(service)
-                    || addresses(ServiceAddresses.clusterIps(service)).isEmpty()) {
+            Optional<String> address =
+                    addresses(ServiceAddresses.clusterIps(service)).stream().findFirst();
+            if (address.isEmpty() || hasAnotherProxy(service)) {
                 continue;
             }
             long total = used.getOrDefault(key.namespace(), 0L) + ruleCount(service, own);
@@ -106,17 +107,15 @@ final class ServiceTable {
             used.put(key.namespace(), total);
             List<Object> inputs = new ArrayList<>(own);
             inputs.add(service);
-            rules.addAll(cache.get(key, inputs, () -> rules(service, own)));
+            rules.addAll(cache.get(key, inputs, () -> portRules(address.get(), service, own)));
         }
         rules.sort(Comparator.comparing(ServicePortRules::name));
         return rules;
     }
 
-    private List<ServicePortRules> rules(Service service, List<EndpointSlice> slices) {
-        return addresses(ServiceAddresses.clusterIps(service)).stream()
-                .limit(1)
-                .flatMap(address -> service.getSpec().getPorts().stream()
-                        .flatMap(port -> rule(address, service, port, slices).stream()))
+    private List<ServicePortRules> portRules(String address, Service service, List<EndpointSlice> slices) {
+        return service.getSpec().getPorts().stream()
+                .flatMap(port -> rule(address, service, port, slices).stream())
                 .toList();
     }
 
