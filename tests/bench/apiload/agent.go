@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"encoding/json"
 	"fmt"
+	"net"
 	"net/http"
 	"net/netip"
 	"strings"
@@ -23,7 +24,7 @@ const (
 // distribution holds what differs between the agents of Kvorum and those of upstream.
 type distribution interface {
 	// join returns the client certificates of the node's kubelet and service proxy.
-	join(node string) (kubelet, proxy tls.Certificate, err error)
+	join(number int) (kubelet, proxy tls.Certificate, err error)
 	// watches returns the collections that each agent follows, apart from its own pods.
 	watches(node string) []collection
 	// keepConnections maintains an agent's connections other than its API clients, until the context ends.
@@ -59,7 +60,7 @@ type agent struct {
 // join registers the node, and renews its lease and reports its status until the context ends.
 func (f *fleet) join(ctx context.Context, number int) error {
 	a := &agent{fleet: f, number: number, name: nodeName(number)}
-	kubelet, proxy, err := f.distribution.join(a.name)
+	kubelet, proxy, err := f.distribution.join(number)
 	if err != nil {
 		return err
 	}
@@ -109,8 +110,12 @@ func (a *agent) reportStatus(ctx context.Context) error {
 
 func timestamp() string { return time.Now().UTC().Format(time.RFC3339) }
 
-// address is in the range that tests/differential/pair routes to a spare host.
-func (a *agent) address() string { return fmt.Sprintf("10.200.%d.%d", a.number/250, 1+a.number%250) }
+// nodeAddress is in the range that tests/differential/pair routes to the spare host, in whose network namespace this program runs.
+func nodeAddress(number int) string { return fmt.Sprintf("10.200.%d.%d", number/250, 1+number%250) }
+
+func dialerOf(number int) *net.Dialer {
+	return &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(nodeAddress(number))}}
+}
 
 // nodeBody has the size of a real Node.
 func (a *agent) nodeBody() string {
@@ -138,7 +143,7 @@ func (a *agent) nodeBody() string {
   "daemonEndpoints":{"kubeletEndpoint":{"Port":10250}},
   "nodeInfo":{"machineID":"%032[11]x","systemUUID":"%032[11]x","bootID":"%032[11]x","kernelVersion":"6.12.0","osImage":"Debian",
     "containerRuntimeVersion":"containerd://2.1.0","kubeletVersion":"v1.34.3","operatingSystem":"linux","architecture":"amd64"}}}`,
-		a.name, hostnameLabel, simulatedLabel, simulatedValue, a.address(), a.number/256, a.number%256,
+		a.name, hostnameLabel, simulatedLabel, simulatedValue, nodeAddress(a.number), a.number/256, a.number%256,
 		capacity, strings.Join(conditions, ","), strings.Join(images, ","), a.number)
 }
 
@@ -185,7 +190,7 @@ func (a *agent) reportRunning(ctx context.Context, pod string, address netip.Add
 	body := fmt.Sprintf(`{"status":{"phase":"Running","podIP":%[1]q,"podIPs":[{"ip":%[1]q}],"hostIP":%[2]q,"hostIPs":[{"ip":%[2]q}],
  "startTime":%[3]q,"conditions":[%[4]s],"containerStatuses":[{"name":"app","ready":true,"started":true,"restartCount":0,"image":"nginx",
  "imageID":"nginx@sha256:%064[5]x","containerID":"containerd://%064[5]x","state":{"running":{"startedAt":%[3]q}}}]}}`,
-		address, a.address(), timestamp(), strings.Join(conditions, ","), time.Now().UnixNano())
+		address, nodeAddress(a.number), timestamp(), strings.Join(conditions, ","), time.Now().UnixNano())
 	retry(ctx, func() error { return a.write(ctx, http.MethodPatch, podsPath+"/"+pod+"/status", strategicPatch, body) })
 	a.fleet.readyPods.Add(1)
 }

@@ -75,11 +75,15 @@ func newConnection(server string, config *tls.Config, timeout time.Duration) con
 	return connection{server, &http.Client{Timeout: timeout, Transport: transport}}
 }
 
-// as returns a client with another certificate, and one connection to the i-th server. Its requests end with their context.
+// as returns a client of the i-th simulated node, with one connection to the i-th server. Its requests end with their context.
 func (c *client) as(certificate tls.Certificate, i int) *client {
 	config := c.tls.Clone()
 	config.Certificates = []tls.Certificate{certificate}
-	return &client{connections: []connection{newConnection(c.servers[i%len(c.servers)], config, 0)}}
+	via := newConnection(c.servers[i%len(c.servers)], config, 0)
+	transport := via.http.Transport.(*http.Transport)
+	// Without the limit, concurrent first requests would each open a connection.
+	transport.DialContext, transport.MaxConnsPerHost = dialerOf(i).DialContext, 1
+	return &client{connections: []connection{via}}
 }
 
 func (c *client) close() {

@@ -22,6 +22,7 @@ const (
 	eventHeadBytes = 32
 	// Kvorum's informers list again after this many failed requests.
 	outageFailures = 3
+	pageAttempts   = 8
 )
 
 // collection describes one informer of an agent. Objects are decoded only if there are callbacks.
@@ -52,17 +53,21 @@ func (a *agent) follow(ctx context.Context, c collection) {
 	}
 	a.fleet.disconnected.Add(1)
 	go func() {
-		var version string
+		// The last version that the informer has reached, even if it has expired.
+		var version, known string
 		for failures := 0; ctx.Err() == nil; pause(ctx, backoff(failures)) {
 			var err error
+			if version != "" {
+				known = version
+			}
 			if version == "" || (!c.listsFromCache && failures >= outageFailures) {
-				version, err = c.list(ctx, via)
+				version, err = c.list(ctx, via, known)
 			}
 			if err == nil {
 				err = c.watch(ctx, via, &version, a.fleet)
 			}
 			if errors.Is(err, errExpired) {
-				version = ""
+				known, version = version, ""
 			}
 			if failures++; err == nil {
 				failures = 0
@@ -71,17 +76,26 @@ func (a *agent) follow(ctx context.Context, c collection) {
 	}()
 }
 
-// list returns the resourceVersion of the collection.
-func (c collection) list(ctx context.Context, via *client) (string, error) {
+// list returns the resourceVersion of the collection. Kvorum's informers ask only for the objects that have changed since the known
+// version. They also verify a digest, which matches unless an object was deleted meanwhile.
+func (c collection) list(ctx context.Context, via *client, known string) (string, error) {
 	query := "limit=500"
 	if c.listsFromCache {
 		query += "&resourceVersion=0"
+	} else if known != "" {
+		query += "&kvorumChangedSince=" + known
 	}
-	for {
+	for rejections := 0; ; {
 		body, err := via.send(ctx, 0, request{method: http.MethodGet, path: c.with(query), accept: c.encoding.mediaType})
+		if rejection := (statusError{}); errors.As(err, &rejection) && rejection.code == http.StatusTooManyRequests {
+			if rejections++; rejections < pageAttempts && pause(ctx, backoff(rejections)) {
+				continue
+			}
+		}
 		if err != nil {
 			return "", err
 		}
+		rejections = 0
 		version, next, err := c.readPage(body)
 		body.Close()
 		if err != nil || next == "" {

@@ -26,13 +26,14 @@ var pingFrame = []byte{0x89, 0x80, 1, 2, 3, 4}
 // kvorumAgents join with the token, and keep a tunnel and a health check to each server.
 type kvorumAgents struct{ admin *client }
 
-func (k kvorumAgents) join(node string) (kubelet, proxy tls.Certificate, err error) {
-	host := k.admin.as(tls.Certificate{}, 0)
+func (k kvorumAgents) join(number int) (kubelet, proxy tls.Certificate, err error) {
+	node := nodeName(number)
+	host := k.admin.as(tls.Certificate{}, number)
 	defer host.close()
 	if kubelet, err = requestCertificate(host, "client-kubelet.crt", node); err != nil {
 		return
 	}
-	certified := k.admin.as(kubelet, 0)
+	certified := k.admin.as(kubelet, number)
 	defer certified.close()
 	if _, err = requestCertificate(certified, "serving-kubelet.crt", node); err != nil {
 		return
@@ -79,7 +80,7 @@ func (k kvorumAgents) keepConnections(ctx context.Context, a *agent) {
 	config := k.admin.tls.Clone()
 	config.Certificates = []tls.Certificate{a.identity}
 	// A WebSocket needs HTTP/1.1, which is the default with a TLS configuration.
-	plain := &http.Client{Transport: &http.Transport{TLSClientConfig: config}}
+	plain := &http.Client{Transport: &http.Transport{TLSClientConfig: config, DialContext: dialerOf(a.number).DialContext}}
 	for _, server := range k.admin.servers {
 		interval := otherCheckInterval
 		if len(k.admin.servers) > 1 && server == a.kubelet.connections[0].server {

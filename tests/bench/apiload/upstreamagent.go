@@ -18,7 +18,8 @@ const (
 // upstreamAgents get their certificates through CertificateSigningRequests, and have the watches of a kubelet, kube-proxy and flannel.
 type upstreamAgents struct{ admin *client }
 
-func (u upstreamAgents) join(node string) (kubelet, proxy tls.Certificate, err error) {
+func (u upstreamAgents) join(number int) (kubelet, proxy tls.Certificate, err error) {
+	node := nodeName(number)
 	if kubelet, err = certify("system:node:"+node, "system:nodes", u.signer(node+"-kubelet")); err == nil {
 		proxy, err = certify("system:kube-proxy", "", u.signer(node+"-proxy"))
 	}

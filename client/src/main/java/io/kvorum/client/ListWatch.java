@@ -1,5 +1,7 @@
 package io.kvorum.client;
 
+import io.kvorum.model.ListDigest;
+import java.io.InterruptedIOException;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.model.JsonSpans;
@@ -27,7 +29,8 @@ import tools.jackson.databind.JsonNode;
 public final class ListWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ListWatch.class);
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(10));
-    private static final int PAGE = 500;
+    private static final String LIMIT = "limit=500";
+    private static final int PAGE_ATTEMPTS = 8;
     private static final Duration CURRENT_LIST_RETRY = Duration.ofSeconds(1);
 
     /** The maximum size of a list response. The server ends a page at 16 MiB of objects. */
@@ -68,6 +71,11 @@ public final class ListWatch implements AutoCloseable {
 
         void deleted(byte[] json, int object);
 
+        /** Returns the {@link ListDigest} of the objects that are present; empty if the sink needs whole lists. */
+        default Optional<String> digest() {
+            return Optional.empty();
+        }
+
         /** Returns true if a first list from a server without a quorum must be repeated until a server with one responds. */
         default boolean needsCurrentList() {
             return false;
@@ -84,6 +92,9 @@ public final class ListWatch implements AutoCloseable {
         }
     }
 
+    /** @param digest present if the page has only the changed objects */
+    private record Page(byte[] json, Optional<String> digest) {}
+
     private final KubernetesClient client;
     private final Source source;
     private final Sink sink;
@@ -92,6 +103,9 @@ public final class ListWatch implements AutoCloseable {
 
     /** The version from which the watch resumes; null while the collection has to be listed. */
     private @Nullable String resourceVersion;
+    /** The last version that the sink has reached, even if the watch cannot resume from it; empty to request a whole list. */
+    private String knownVersion = "";
+
     /** The number of consecutive runs in which the collection was unavailable or the watch was brief. */
     private int failures;
     /** The number of failed requests since the last successful one. */
@@ -174,48 +188,90 @@ public final class ListWatch implements AutoCloseable {
         }
     }
 
+    /** Asks only for the changed objects if it can. The digest then shows whether any were deleted, or a backup was restored. */
     private void list(boolean acceptsStale) throws IOException {
-        String token = "";
-        JsonNode metadata;
-        do {
-            String query = "limit=" + PAGE + (token.isEmpty() ? "" : "&continue=" + encode(token));
-            boolean mayBeStale = acceptsStale || !token.isEmpty(); // later pages have the revision of the first
-            byte[] page = task.idle(() -> page(query, mayBeStale)); // a page has its own deadline
-            if (token.isEmpty()) {
-                resourceVersion = null;
-                sink.listStarted();
+        String since = knownVersion.isEmpty() || sink.digest().isEmpty() ? "" : "&" + ListDigest.PARAMETER + "=" + encode(knownVersion);
+        Page page = task.idle(() -> page(LIMIT + since, acceptsStale)); // a page has its own deadline
+        resourceVersion = null;
+        knownVersion = "";
+        if (page.digest().isEmpty()) {
+            passAll(page);
+        } else {
+            JsonNode metadata = pass(page);
+            if (page.digest().equals(sink.digest())) {
+                reached(metadata.path("resourceVersion").asString(""));
+            } else {
+                passAll(task.idle(() -> page(LIMIT, acceptsStale)));
             }
-            int start = JsonSpans.field(page, 0, "metadata");
-            if (start == JsonSpans.NONE) {
-                throw new IOException("the response is not a list");
-            }
-            metadata = Json.parse(new String(page, start, JsonSpans.end(page, start) - start, StandardCharsets.UTF_8));
-            int item = JsonSpans.first(page, JsonSpans.field(page, 0, "items"));
-            for (; item != JsonSpans.NONE && !task.isClosed(); item = JsonSpans.next(page, JsonSpans.end(page, item))) {
-                try {
-                    sink.present(page, item);
-                } catch (RuntimeException e) {
-                    throw new UnusableObject(e);
-                }
-            }
-            token = metadata.path("continue").asString("");
-        } while (!token.isEmpty());
-        if (!task.isClosed()) {
-            sink.listEnded();
-            resourceVersion = metadata.path("resourceVersion").asString("");
         }
     }
 
-    private byte[] page(String query, boolean acceptsStale) throws IOException {
-        try (InputStream body = open(query, source.listTypes(), acceptsStale)) {
+    private void passAll(Page first) throws IOException {
+        sink.listStarted();
+        JsonNode metadata = pass(first);
+        while (!metadata.path("continue").asString("").isEmpty()) {
+            String query = LIMIT + "&continue=" + encode(metadata.path("continue").asString(""));
+            metadata = pass(task.idle(() -> nextPage(query)));
+        }
+        if (!task.isClosed()) {
+            sink.listEnded();
+            reached(metadata.path("resourceVersion").asString(""));
+        }
+    }
+
+    /** Passes the objects of a page to the sink, and returns the page's metadata. */
+    private JsonNode pass(Page page) throws IOException {
+        byte[] json = page.json();
+        int start = JsonSpans.field(json, 0, "metadata");
+        if (start == JsonSpans.NONE) {
+            throw new IOException("the response is not a list");
+        }
+        int item = JsonSpans.first(json, JsonSpans.field(json, 0, "items"));
+        for (; item != JsonSpans.NONE && !task.isClosed(); item = JsonSpans.next(json, JsonSpans.end(json, item))) {
+            try {
+                sink.present(json, item);
+            } catch (RuntimeException e) {
+                throw new UnusableObject(e);
+            }
+        }
+        return Json.parse(new String(json, start, JsonSpans.end(json, start) - start, StandardCharsets.UTF_8));
+    }
+
+    private void reached(String version) {
+        resourceVersion = version;
+        knownVersion = version;
+    }
+
+    /** Repeats a request that an overloaded server rejects, because starting the list again would add to the load. */
+    private Page nextPage(String query) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return page(query, true); // It has the revision of the first page.
+            } catch (StreamedGet.Rejected e) {
+                if (e.code() != 429 || attempt == PAGE_ATTEMPTS || task.isClosed()) {
+                    throw e;
+                }
+            }
+            try {
+                Thread.sleep(BACKOFF.after(attempt));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted during a list");
+            }
+        }
+    }
+
+    private Page page(String query, boolean acceptsStale) throws IOException {
+        StreamedGet.Response response = open(query, source.listTypes(), acceptsStale);
+        try (InputStream body = response.body()) {
             CompletableFuture<Boolean> timeout = abortAfter(PAGE_DEADLINE, body);
             try {
                 byte[] page = body.readNBytes(MAX_PAGE_BYTES);
                 if (!JsonSpans.isComplete(page)) {
                     throw new IOException("the list is incomplete, or longer than " + MAX_PAGE_BYTES + " bytes");
                 }
-                return page;
-            } finally {
+                return new Page(page, response.headers().apply(ListDigest.HEADER).stream().findFirst());
+} finally {
                 timeout.complete(false);
             }
         }
@@ -225,7 +281,7 @@ public final class ListWatch implements AutoCloseable {
         long seconds = SHORTEST_WATCH.toSeconds() + Math.floorMod(System.nanoTime() / 1000, SHORTEST_WATCH.toSeconds());
         String query =
                 "watch=true&allowWatchBookmarks=true&timeoutSeconds=" + seconds + "&resourceVersion=" + resourceVersion;
-        try (InputStream body = open(query, source.watchTypes(), true)) {
+        try (InputStream body = open(query, source.watchTypes(), true).body()) {
             CompletableFuture<Boolean> timeout = abortAfter(GRACE.plusSeconds(seconds), body);
             try {
                 task.progressed();
@@ -255,7 +311,7 @@ public final class ListWatch implements AutoCloseable {
 
     private void handle(byte[] event) {
         int object = JsonSpans.field(event, 0, "object");
-        String before = resourceVersion;
+        String before = knownVersion;
         resourceVersion = null; // remains null after an ERROR event or if the receiver throws, which causes a new list
         switch (JsonSpans.rawString(event, JsonSpans.field(event, 0, "type"))) {
             case "ADDED", "MODIFIED" -> sink.present(event, object);
@@ -266,18 +322,18 @@ public final class ListWatch implements AutoCloseable {
             }
         }
         String reached = JsonSpans.rawString(event, JsonSpans.field(event, object, "metadata", "resourceVersion"));
-        resourceVersion = reached.isEmpty() ? before : reached;
+        reached(reached.isEmpty() ? before : reached);
     }
 
-    private InputStream open(String query, String accept, boolean acceptsStale) throws IOException {
-        InputStream body = StreamedGet.open(
+    private StreamedGet.Response open(String query, String accept, boolean acceptsStale) throws IOException {
+        StreamedGet.Response response = StreamedGet.open(
                 client, source.path() + (source.path().contains("?") ? "&" : "?") + query, accept, acceptsStale);
-        open = body;
+        open = response.body();
         failedRequests = 0;
         if (task.isClosed()) {
-            abort(body);
-        }
-        return body;
+            abort(response.body());
+}
+return response;
     }
 
     /** Closes the response body after the deadline. Completing the returned future with false cancels the timeout. */

@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import java.util.function.Function;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.http.HttpRequest;
@@ -18,7 +19,7 @@ public final class StreamedGet {
 
     /** @throws IOException also if the response is longer than {@code maxBytes} */
     public static String text(KubernetesClient client, String path, int maxBytes) throws IOException {
-        try (InputStream body = open(client, path, "*/*", true)) {
+        try (InputStream body = open(client, path, "*/*", true).body()) {
             byte[] bytes = body.readNBytes(maxBytes + 1);
             if (bytes.length > maxBytes) {
                 throw new IOException("GET %s: the response is longer than %d bytes".formatted(path, maxBytes));
@@ -30,46 +31,44 @@ public final class StreamedGet {
     }
 
     /**
-     * Opens a response body.
+     * Opens a response.
      *
      * @param acceptsStale whether a server without a quorum may respond
      * @throws KubernetesClientException if there is no response
      */
-    static InputStream open(KubernetesClient client, String path, String accept, boolean acceptsStale)
+    static Response open(KubernetesClient client, String path, String accept, boolean acceptsStale)
             throws IOException {
         LocalRequest local = LocalRequest.of(client);
         if (local != null) {
             LocalCall.Response response = local.open("GET", path, accept);
-            return checked(
-                    path,
-                    response.status(),
-                    response.body(),
-                    acceptsStale || isCurrent(response.headers().all("Warning")));
+            return checked(path, response.status(), new Response(response.body(), response.headers()::all), acceptsStale);
         }
         HttpRequest.Builder request = RawRequest.request(client)
                 .uri(RawRequest.uri(client, path))
                 .header("Accept", accept)
                 .forStreaming();
         HttpResponse<InputStream> response = RawRequest.send(client, "GET " + path, request, InputStream.class);
-        return checked(path, response.code(), response.body(), acceptsStale || isCurrent(response.headers("Warning")));
+        return checked(path, response.code(), new Response(response.body(), response::headers), acceptsStale);
     }
 
     private static boolean isCurrent(List<String> warnings) {
         return warnings.stream().noneMatch(warning -> warning.contains(StaleReadWarning.PREFIX));
     }
 
-    private static InputStream checked(String path, int code, InputStream body, boolean isRecentEnough)
-            throws IOException {
+    private static Response checked(String path, int code, Response response, boolean acceptsStale) throws IOException {
         if (code != 200) {
-            body.close();
+            response.body().close();
             throw new Rejected(path, code);
         }
-        if (!isRecentEnough) {
-            body.close();
+        if (!acceptsStale && !isCurrent(response.headers().apply("Warning"))) {
+            response.body().close();
             throw new Stale(path);
         }
-        return body;
+        return response;
     }
+
+    /** @param headers returns the values of a header */
+    record Response(InputStream body, Function<String, List<String>> headers) {}
 
     /** A response of a server that may have missed changes. */
     static final class Stale extends IOException {

@@ -1,5 +1,8 @@
 package io.kvorum.client;
 
+import io.kvorum.model.ListDigest;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -21,9 +24,11 @@ import org.junit.jupiter.api.Test;
 
 class ListWatchTest {
     private static final String STALE = "stale ";
+    private static final Pattern DIGEST = Pattern.compile("digest (\\w+) (.*)");
 
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final List<String> changes = new CopyOnWriteArrayList<>();
+    private final List<String> changedSince = new CopyOnWriteArrayList<>();
 
     @Test
     void aBrokenWatchResumesAfterTheLastCompleteEvent() throws Exception {
@@ -49,6 +54,14 @@ class ListWatchTest {
     }
 
     @Test
+    void aListContinuesAfterAnOverloadedServerRejectsAPage() throws Exception {
+        follow(list("9", "more", map("a", "2")), "429", list("9", "", map("b", "8")));
+
+        assertThat(requests).containsExactly("list", "list more", "list more", "watch 9");
+        assertThat(changes).containsExactly("- > a2", "- > b8");
+    }
+
+    @Test
     void aServerBehindTheClientLeadsToAList() throws Exception {
         follow(list("9", "", map("a", "8")), "504", list("5", "", map("b", "4")));
 
@@ -62,6 +75,24 @@ class ListWatchTest {
 
         assertThat(requests).containsExactly("list", "watch 9", "watch 9", "watch 9", "list", "watch 12");
         assertThat(changes).containsExactly("- > a8", "- > b4", "a8 > -");
+    }
+
+    @Test
+    void afterAnOutageOnlyTheChangedObjectsAreListed() throws Exception {
+        follow(list("9", "", map("a", "7"), map("b", "8")), "410", digest("a", "7", "b", "11") + list("12", "", map("b", "11")));
+
+        assertThat(requests).containsExactly("list", "watch 9", "list", "watch 12");
+        assertThat(changedSince).containsExactly("9");
+        assertThat(changes).containsExactly("- > a7", "- > b8", "b8 > b11");
+    }
+
+    @Test
+    void anotherDigestLeadsToAWholeList() throws Exception {
+        follow(list("9", "", map("a", "7"), map("b", "8")), "410", digest("a", "5") + list("12", ""), list("12", "", map("a", "5")));
+
+        assertThat(requests).containsExactly("list", "watch 9", "list", "list", "watch 12");
+        assertThat(changedSince).containsExactly("9");
+        assertThat(changes).containsExactly("- > a7", "- > b8", "a7 > a5", "b8 > -");
     }
 
     @Test
@@ -119,6 +150,7 @@ class ListWatchTest {
         CountDownLatch done = new CountDownLatch(1);
         Endpoint server = exchange -> {
             if (done.getCount() > 0) {
+exchange.query().first(ListDigest.PARAMETER).ifPresent(changedSince::add);
                 requests.add(
                         exchange.query().flag("watch")
                                 ? "watch "
@@ -135,6 +167,11 @@ class ListWatchTest {
             if (response != null && response.startsWith(STALE)) {
                 exchange.responseHeaders().add("Warning", "299 - \"stale read: no quorum\"");
                 response = response.substring(STALE.length());
+            }
+            Matcher digest = DIGEST.matcher(String.valueOf(response));
+            if (digest.matches()) {
+                exchange.responseHeaders().add(ListDigest.HEADER, digest.group(1));
+                response = digest.group(2);
             }
             try (OutputStream out = exchange.respond(response == null ? 503 : 200)) {
                 if (response == null) {
@@ -170,5 +207,13 @@ class ListWatchTest {
 
     private static String event(String type, String object) {
         return "{'type':'%s','object':%s}\n".formatted(type, object);
+    }
+
+    private static String digest(String... namesAndVersions) {
+        var digest = new ListDigest();
+        for (int i = 0; i < namesAndVersions.length; i += 2) {
+            digest.add("default/" + namesAndVersions[i], namesAndVersions[i + 1]);
+        }
+        return "digest " + digest.text() + " ";
     }
 }

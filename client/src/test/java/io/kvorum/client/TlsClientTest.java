@@ -128,7 +128,7 @@ class TlsClientTest {
     private static void assertMetrics(KubernetesClient client, String host) throws Exception {
         assertThat(new ObjectApi(client).find(ConfigMap.class, new ObjectKey("default", "missing")))
                 .isEmpty();
-        StreamedGet.open(client, "/api/v1/configmaps?watch=true", "*/*", true).close();
+        StreamedGet.open(client, "/api/v1/configmaps?watch=true", "*/*", true).body().close();
 
         RestClientMetrics metrics = RestClientMetrics.of(client).orElseThrow();
         assertThat(metrics.requests())

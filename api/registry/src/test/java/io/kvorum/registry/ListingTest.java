@@ -68,6 +68,23 @@ class ListingTest {
     }
 
     @Test
+    void listsOfTheSameObjectsKeepTheirOwnRevisions() {
+        fill(4);
+        List<ObjectList> firstPages = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            cluster.create(cluster.services, ServicesTest.service("s" + i, ""));
+            firstPages.add(cluster.registry.list(cluster.configMaps, ListOptions.ALL.page(2, "")));
+        }
+        cluster.delete(cluster.configMaps, "c003");
+
+        for (ObjectList first : firstPages) {
+            ObjectList last = cluster.registry.list(cluster.configMaps, ListOptions.ALL.page(2, first.continuation()));
+            assertThat(last.revision()).isEqualTo(first.revision());
+            assertThat(cluster.names(cluster.configMaps, last)).containsExactly("c002", "c003");
+        }
+    }
+
+    @Test
     void compactedPageReturnsGoneWithAContinueToken() {
         fill(4);
         ObjectList first = cluster.registry.list(cluster.configMaps, ListOptions.ALL.page(2, ""));

@@ -22,7 +22,7 @@ class ServicesTest {
     @AutoClose
     private final Cluster cluster = new Cluster();
 
-    private static ObjectNode service(String name, String rest) {
+    static ObjectNode service(String name, String rest) {
         return json("""
             {'apiVersion':'v1','kind':'Service','metadata':{'name':'%s'},'spec':{'ports':[{'port':80}]%s}}\
             """.formatted(name, rest));
@@ -48,6 +48,19 @@ class ServicesTest {
                 .isEqualTo("s");
         cluster.delete(cluster.services, "s");
         assertThatThrownBy(() -> cluster.get(addresses, address)).hasMessageContaining("not found");
+    }
+
+    @Test
+    void anAddressWithoutItsIpAddressObjectIsTakenWhileItsServiceExists() {
+        String address = ",'clusterIP':'10.43.0.10'";
+        cluster.create(cluster.services, service("dns", address));
+        cluster.delete(Cluster.type("networking.k8s.io/v1", "ipaddresses"), "10.43.0.10");
+
+        assertThatThrownBy(() -> cluster.create(cluster.services, service("x", address))).hasMessageContaining("provided IP is already allocated");
+
+        cluster.delete(cluster.services, "dns");
+        cluster.create(cluster.services, service("dns", ",'clusterIP':'10.43.0.11'"));
+        assertThat(cluster.create(cluster.services, service("x", address)).at("/spec/clusterIP").stringValue()).isEqualTo("10.43.0.10");
     }
 
     @Test

@@ -189,6 +189,7 @@ final class JettyListener {
         http.setSendServerVersion(false);
         http.setRequestHeaderSize(config.headerLimitBytes());
         http.setResponseHeaderSize(RESPONSE_HEADER_BYTES);
+        http.setHeaderCacheSize(0); // It takes 100 KB for each HTTP/1.1 connection.
         // Jetty does not route by path here: routing and authorization use only the decoded path of Exchange.
         http.setUriCompliance(UriCompliance.UNSAFE);
         return http;

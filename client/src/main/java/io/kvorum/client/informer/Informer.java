@@ -1,5 +1,6 @@
 package io.kvorum.client.informer;
 
+import io.kvorum.model.ListDigest;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -180,6 +181,15 @@ public final class Informer<T extends HasMetadata> {
                 onCurrent = null;
                 listener.run();
             }
+        }
+
+        @Override
+        public Optional<String> digest() {
+            var digest = new ListDigest();
+            for (T object : objects.all()) {
+                digest.add(ObjectKey.of(object).toString(), String.valueOf(object.getMetadata().getResourceVersion()));
+            }
+            return Optional.of(digest.text());
         }
 
         @Override

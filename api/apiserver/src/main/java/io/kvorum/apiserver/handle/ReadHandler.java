@@ -1,5 +1,10 @@
 package io.kvorum.apiserver.handle;
 
+import io.kvorum.model.Revision;
+import io.kvorum.registry.cache.ObjectPages;
+import io.kvorum.registry.cache.ObjectSnapshot;
+import io.kvorum.model.ListDigest;
+import java.util.regex.Pattern;
 import io.kvorum.apimachinery.codec.MetadataOnly;
 import io.kvorum.apimachinery.codec.NegotiatedFormat;
 import io.kvorum.apimachinery.codec.Representation;
@@ -30,6 +35,8 @@ import java.util.function.Supplier;
 
 /** Handles get, list and watch. Thread-safe. */
 final class ReadHandler {
+    private static final Pattern REVISION = Pattern.compile("\\d{1,18}");
+
     private final Registry registry;
     private final ResponseWriter answers;
     private final Tables tables;
@@ -84,7 +91,7 @@ final class ReadHandler {
         if (call.exchange().query().first("sendInitialEvents").isPresent()) {
             throw invalid(List.of(forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list")));
         }
-        ObjectList list = registry.list(call.type(), options(call));
+        ObjectList list = listChanges(call).orElseGet(() -> registry.list(call.type(), options(call)));
         call.memory().work().await(RequestCosts.ofResponse(list.items().largestBytes()));
         if (traefikEndpoints.appliesToList(call.request().caller().user(), call.type())) {
             answers.list(call, list, traefikEndpoints::view, TraefikEndpoints.REVISION);
@@ -93,6 +100,25 @@ final class ReadHandler {
         } else {
             answers.list(call, list);
         }
+    }
+
+    /** Returns only the changed objects and sets the digest, if the client asks for that and they fit on one page. */
+    private Optional<ObjectList> listChanges(ResourceRequest call) {
+        String since = call.parameter(ListDigest.PARAMETER);
+        if (!REVISION.matcher(since).matches()) {
+            return Optional.empty();
+        }
+        ListOptions options = options(call);
+        if (!options.continuation().isEmpty() || !options.resourceVersion().isEmpty()) {
+            return Optional.empty();
+        }
+        ObjectList all = registry.list(call.type(), options.page(0, ""));
+        ObjectPages changed = all.items().changedSince(new Revision(Long.parseLong(since)));
+        if (changed.size() > options.limit() || changed.bytes() > ObjectSnapshot.MAX_LIMITED_BYTES) {
+            return Optional.empty();
+        }
+        call.exchange().responseHeaders().set(ListDigest.HEADER, all.items().digest(call.type().storagePrefix()));
+        return Optional.of(new ObjectList(changed, all.revision(), "", null, all.staleSince(), all.unreadable()));
     }
 
     static ListOptions options(ResourceRequest call) {

@@ -1,5 +1,6 @@
 package io.kvorum.registry.cache;
 
+import io.kvorum.model.ListDigest;
 import io.kvorum.model.Key;
 import io.kvorum.model.Revision;
 import java.util.AbstractList;
@@ -56,6 +57,29 @@ public final class ObjectPages extends AbstractList<StoredObject> {
     /** Returns the keys of the objects without reading their values. */
     public List<Key> keys() {
         return entries.stream().map(CachedObject::key).toList();
+    }
+
+    /** Returns the objects that have changed after the revision. */
+    public ObjectPages changedSince(Revision revision) {
+        var changed = new ObjectPages(source, at);
+        boolean wasPreviousChanged = false;
+        for (int i = 0; i < entries.size(); i++) {
+            boolean isChanged = revision.isBefore(entries.get(i).revision());
+            if (isChanged) {
+                changed.append(entries.get(i), wasPreviousChanged && adjacent.get(i));
+            }
+            wasPreviousChanged = isChanged;
+        }
+        return changed;
+    }
+
+    /** Returns the digest of the objects without reading their values. */
+    public String digest(String storagePrefix) {
+        var digest = new ListDigest();
+        for (CachedObject entry : entries) {
+            digest.add(entry.key().bytes().utf8().substring(storagePrefix.length()), entry.revision().toString());
+        }
+        return digest.text();
     }
 
     CachedObject entry(int index) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 /** The objects of one resource at one revision. Immutable. */
 public final class ObjectSnapshot {
     /** A page with a limit ends early at this size, since clients buffer whole pages. */
-    private static final long MAX_LIMITED_BYTES = 16 << 20;
+    public static final long MAX_LIMITED_BYTES = 16 << 20;
 
     private final ObjectSource source;
     private final SortedTree<CachedObject> tree;
@@ -30,6 +30,17 @@ public final class ObjectSnapshot {
 
     public Revision revision() {
         return revision;
+    }
+
+    /** Returns true if the resource did not change between the two snapshots. */
+    @SuppressWarnings("ReferenceEquality") // Each change makes a new tree.
+    boolean hasSameObjects(ObjectSnapshot other) {
+        return tree == other.tree && unreadable.equals(other.unreadable);
+    }
+
+    /** @param other a revision at which the resource had the same objects */
+    ObjectSnapshot at(Revision other) {
+        return new ObjectSnapshot(source, tree, other, unreadable);
     }
 
     /** The keys of objects that are left out because they cannot be decoded. */

@@ -111,7 +111,7 @@ final class ObjectSource {
             CachedObject wanted = neighbours.get(i);
             boolean isSame = items.get(i).key().equals(wanted.key())
                     && items.get(i).modified().equals(wanted.revision());
-            StoredObject object = isSame ? values.read(items.get(i)) : null;
+            StoredObject object = isSame ? decoded(wanted, items.get(i)) : null;
             if (object == null) {
                 break;
             }
@@ -122,5 +122,10 @@ final class ObjectSource {
                     .formatted(neighbours.getFirst().revision()));
         }
         return found;
+    }
+
+    /** A value that needed no conversion when it was cached is not parsed again. */
+    private @Nullable StoredObject decoded(CachedObject entry, KeyValue item) {
+        return entry.isAsStored() ? new StoredObject(item.key(), item.value(), item.modified()) : values.read(item);
     }
 }

@@ -34,7 +34,7 @@ final class ResourceCache {
     }
 
     /** Snapshots that paged lists continue in. A list whose snapshot is gone continues in the store, which is slower. */
-    private static final int MAX_PAGED_SNAPSHOTS = 4;
+    private static final int MAX_PAGED_SNAPSHOTS = 32;
 
     private static final Duration PAGED_SNAPSHOT_LIFETIME = Duration.ofMinutes(1);
     private static final int MAX_VALUES_ASIDE = 256;
@@ -46,7 +46,8 @@ final class ResourceCache {
             Revision revision,
             @Nullable CachedObject object) {}
 
-    private record PagedSnapshot(ObjectSnapshot snapshot, long expiresNanos) {}
+    /** @param since the earliest revision at which the resource is known to have had the snapshot's objects */
+    private record PagedSnapshot(ObjectSnapshot snapshot, Revision since, long expiresNanos) {}
 
     private final String resource;
     private final KeyRange range;
@@ -199,20 +200,33 @@ final class ResourceCache {
         }
     }
 
-    /** Keeps the snapshot of a list that has further pages, or extends its life. */
+    /** Keeps the snapshot of a list that has further pages, or extends its life. Lists of the same objects share one entry. */
     void keepForPaging(ObjectSnapshot snapshot) {
-        paged.removeIf(kept -> kept.snapshot().revision().equals(snapshot.revision()));
-        paged.addLast(new PagedSnapshot(snapshot, System.nanoTime() + PAGED_SNAPSHOT_LIFETIME.toNanos()));
-        while (paged.size() > MAX_PAGED_SNAPSHOTS) {
-            paged.pollFirst();
+        lock.lock();
+        try {
+            ObjectSnapshot latest = snapshot;
+            Revision since = snapshot.revision();
+            for (PagedSnapshot kept : paged) {
+                if (kept.snapshot().hasSameObjects(snapshot)) {
+                    latest = latest.revision().isBefore(kept.snapshot().revision()) ? kept.snapshot() : latest;
+                    since = kept.since().isBefore(since) ? kept.since() : since;
+                    paged.remove(kept);
+                }
+            }
+            paged.addLast(new PagedSnapshot(latest, since, System.nanoTime() + PAGED_SNAPSHOT_LIFETIME.toNanos()));
+            while (paged.size() > MAX_PAGED_SNAPSHOTS) {
+                paged.pollFirst();
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
     Optional<ObjectSnapshot> pagedSnapshot(Revision revision) {
-        return paged.stream()
-                .map(PagedSnapshot::snapshot)
-                .filter(kept -> kept.revision().equals(revision))
-                .findFirst();
+        return locked(() -> paged.stream()
+                .filter(kept -> !revision.isBefore(kept.since()) && !kept.snapshot().revision().isBefore(revision))
+                .findFirst()
+                .map(kept -> kept.snapshot().at(revision)));
     }
 
     void expirePagedSnapshots() {

@@ -41,6 +41,7 @@ public final class ServiceAllocator {
 
     private final Store store;
     private final StoredServices services;
+    private final ServiceAddressIndex stored;
     private final List<ServiceRange> ranges;
     private final ServiceFamilies families;
     private final NodePortAllocator nodePorts;
@@ -56,6 +57,7 @@ public final class ServiceAllocator {
             IdGenerator ids) {
         this.store = store;
         this.services = new StoredServices(store, configuration.seal());
+        this.stored = new ServiceAddressIndex(services);
         this.ranges =
                 configuration.serviceRanges().stream().map(ServiceRange::parse).toList();
         this.families = new ServiceFamilies(
@@ -123,7 +125,7 @@ public final class ServiceAllocator {
         }
         List<String> addresses = addresses(spec);
         if (addresses.size() < wanted.size() || !held.containsAll(addresses)) {
-            Set<String> taken = addressesOfServices();
+            Set<String> taken = stored.addresses();
             addresses.stream().filter(each -> !held.contains(each)).forEach(each -> checkChosen(service, each, taken));
             for (int i = addresses.size(); i < wanted.size(); i++) {
                 addresses.add(anyFree(service, wanted.get(i), taken));
@@ -207,16 +209,6 @@ public final class ServiceAllocator {
             }
         }
         return null;
-    }
-
-    /**
-     * Returns the addresses of the stored Services, because data from Kubernetes before 1.33 has no IPAddress objects. Reading the local
-     * replica is sufficient, because newer Services have an IPAddress object.
-     */
-    private Set<String> addressesOfServices() {
-        Set<String> taken = new HashSet<>();
-        services.read(Consistency.SERIALIZABLE).forEach(service -> taken.addAll(addresses(service.path("spec"))));
-        return taken;
     }
 
     private boolean isTaken(String address, Set<String> taken) {

@@ -1,5 +1,7 @@
 package io.kvorum.registry.service;
 
+import java.util.Optional;
+import io.kvorum.mvcc.Operation;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
@@ -26,6 +28,16 @@ record StoredServices(Store store, ValueEncryption encryption) {
 
     List<ObjectNode> read(Consistency consistency) {
         return read(SERVICES, consistency);
+    }
+
+    /** Returns the keys and revisions of the Services in the local replica. */
+    List<KeyValue> keys() {
+        var keysOnly = new Operation.Range(SERVICES, Revision.ZERO, 0, Operation.SortOrder.NONE, Operation.SortTarget.KEY, true, false, Operation.RevisionFilter.NONE);
+        return store.range(keysOnly, Consistency.SERIALIZABLE).answer().items();
+    }
+
+    Optional<ObjectNode> find(Key key) {
+        return read(KeyRange.single(key), Consistency.SERIALIZABLE).stream().findFirst();
     }
 
     List<ObjectNode> cidrs() {

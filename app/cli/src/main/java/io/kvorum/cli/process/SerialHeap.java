@@ -17,6 +17,9 @@ import javax.management.NotificationEmitter;
 final class SerialHeap implements HeapSizeController.Heap {
     private static final String LEAST_FREE = "MinHeapFreeRatio";
     private static final String MAX_FREE = "MaxHeapFreeRatio";
+    /** The young generation under load. It is larger if the old generation is, up to {@code MaxNewSize}. */
+    private static final long LARGE_YOUNG_BYTES = 24L << 20;
+
     /** Extra free space in the old generation, in percent, because the size that survives varies between collections. */
     private static final int MARGIN = 5;
 
@@ -95,9 +98,9 @@ final class SerialHeap implements HeapSizeController.Heap {
         System.gc();
     }
 
-    /** Returns the free percentage of the old generation that gives the young generation its maximum size. */
+    /** Returns the free percentage of the old generation that gives the young generation at least its size under load. */
     private int freeForLargeYoung() {
-        long capacity = number("NewRatio") * number("MaxNewSize");
+        long capacity = number("NewRatio") * Math.min(LARGE_YOUNG_BYTES, number("MaxNewSize"));
         return Math.clamp(100 - 100 * survivedBytes() / capacity + MARGIN, 0, MOST);
     }
 

@@ -29,6 +29,11 @@ class KernelChangesTest {
                         "IPV6 counters false, rule true, policy true, flush true");
     }
 
+    @Test
+    void theOwnersTransactionsCauseNoCountOfRules() {
+        assertThat(inNamespace("counter").lines()).contains("own false", "foreign true");
+    }
+
     private static String inNamespace(String scenario) {
         try (var _ = new NodeWithPod()) { // Skips the test on a host without namespaces.
             return Command.of(
@@ -47,10 +52,30 @@ class KernelChangesTest {
     public static void main(String[] args) throws InterruptedException {
         if (args[0].equals("events")) {
             removeParts();
-        } else {
+} else if (args[0].equals("counter")) {
+countRules();
+} else {
             changeLegacyTable(IpFamily.IPV4);
             changeLegacyTable(IpFamily.IPV6);
         }
+    }
+
+    private static void countRules() {
+        var counter = new RuleCounter(IpFamily.IPV4, "one");
+        run("nft add table ip one");
+        var _ = counter.hasFewerThan(() -> 0);
+        counter.ignoring(() -> run("nft add chain ip one first"));
+        long end = System.nanoTime() + Duration.ofSeconds(1).toNanos();
+        boolean hasCounted = false;
+        while (!hasCounted && System.nanoTime() < end) { // Longer than the pause after a count.
+            hasCounted = counter.hasFewerThan(() -> 1);
+        }
+        System.out.println("own " + hasCounted);
+        run("nft flush table ip one; add chain ip one second");
+        while (!counter.hasFewerThan(() -> 1)) {
+            Thread.onSpinWait();
+        }
+        System.out.println("foreign true");
     }
 
     private static void removeParts() throws InterruptedException {
