@@ -19,6 +19,7 @@ const (
 	writeTimeout   = 10 * time.Second
 	strategicPatch = "application/strategic-merge-patch+json"
 	nodeImages     = 20
+	rootCAName     = "kube-root-ca.crt"
 )
 
 // distribution holds what differs between the agents of Kvorum and those of upstream.

@@ -15,6 +15,8 @@ const (
 	joinToken    = "pair"
 	tunnelPing   = 15 * time.Second
 	tunnelRedial = 5 * time.Second
+	// A kubelet reads the CA of its pods at this interval.
+	rootCAInterval = 30 * time.Second
 	// An agent checks the server that it uses at the first interval, and the others or an only server at the second.
 	activeCheckInterval = 500 * time.Millisecond
 	otherCheckInterval  = 3 * time.Second
@@ -77,6 +79,10 @@ func (kvorumAgents) watches(string) []collection {
 }
 
 func (k kvorumAgents) keepConnections(ctx context.Context, a *agent) {
+	go a.every(ctx, rootCAInterval, func(ctx context.Context) error {
+		_ = a.kubelet.discard(ctx, 0, request{method: http.MethodGet, path: configMapsPath + "/" + rootCAName}) // Denied until a pod is bound.
+		return nil
+	})
 	config := k.admin.tls.Clone()
 	config.Certificates = []tls.Certificate{a.identity}
 	// A WebSocket needs HTTP/1.1, which is the default with a TLS configuration.

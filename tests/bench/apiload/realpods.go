@@ -30,7 +30,7 @@ func (b *bench) startRealPods(l load, count int) error {
 
 // awaitRootCA waits for the ConfigMap that the service account volume of every pod needs.
 func (b *bench) awaitRootCA() error {
-	return b.api.awaitItems(configMapsPath+"?fieldSelector=metadata.name%3Dkube-root-ca.crt", 1, "present", func(item) bool { return true })
+	return b.api.awaitItems(configMapsPath+"?fieldSelector=metadata.name%3D"+rootCAName, 1, "present", func(item) bool { return true })
 }
 
 // deleteRealPods measures from the first request until the kubelet has stopped all pods and removed their objects.

@@ -56,6 +56,7 @@ func (upstreamAgents) watches(node string) []collection {
 			all = append(all, collection{path: path, asProxy: asProxy, encoding: encodings["protobuf"], listsFromCache: true})
 		}
 	}
+	add(false, configMapsPath+"?fieldSelector=metadata.name%3D"+rootCAName)
 	add(false, own, "/api/v1/services", "/apis/storage.k8s.io/v1/csidrivers", "/apis/node.k8s.io/v1/runtimeclasses")
 	add(true, own, nodesPath, "/api/v1/services", "/apis/discovery.k8s.io/v1/endpointslices", "/apis/networking.k8s.io/v1/servicecidrs")
 	return all

@@ -77,6 +77,7 @@ public final class Clients {
                                 new TrustManager[] {material.trust()})
                         .addOrReplaceInterceptor("metrics", new MetricsInterceptor(metrics, server.getAuthority()))
                         .addOrReplaceInterceptor("timeouts", new TimeoutInterceptor(onTimeout))
+                        .tag(new ConnectionGate())
                         .tag(metrics))
                 .withTaskExecutor(virtualThreads("client"))
                 .build();

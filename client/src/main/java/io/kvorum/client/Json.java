@@ -2,8 +2,7 @@ package io.kvorum.client;
 
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
-import io.kvorum.model.JsonSpans;
-import java.util.Arrays;
+import io.kvorum.model.ManagedFieldsText;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -52,13 +51,9 @@ public final class Json {
         return MODELS.mapper().readValue(json, start, json.length - start, type);
     }
 
-    /** As {@link #read(byte[], int, Class)}, but first blanks the managed fields in the array: they are the most expensive part of many objects. */
+    /** As {@link #read(byte[], int, Class)}, but first blanks the managed fields in the array. */
     public static <T> T readWithoutManagedFields(byte[] json, int start, Class<T> type) {
-        int list = JsonSpans.field(json, start, "metadata", "managedFields");
-        int first = JsonSpans.first(json, list);
-        if (first != JsonSpans.NONE) {
-            Arrays.fill(json, first, JsonSpans.end(json, list) - 1, (byte) ' ');
-        }
+        ManagedFieldsText.blank(json, start);
         return read(json, start, type);
     }
 

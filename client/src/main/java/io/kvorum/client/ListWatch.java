@@ -1,15 +1,15 @@
 package io.kvorum.client;
 
-import io.kvorum.model.ListDigest;
-import java.io.InterruptedIOException;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.model.JsonSpans;
+import io.kvorum.model.ListDigest;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.model.task.Backoff;
 import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -190,7 +190,9 @@ public final class ListWatch implements AutoCloseable {
 
     /** Asks only for the changed objects if it can. The digest then shows whether any were deleted, or a backup was restored. */
     private void list(boolean acceptsStale) throws IOException {
-        String since = knownVersion.isEmpty() || sink.digest().isEmpty() ? "" : "&" + ListDigest.PARAMETER + "=" + encode(knownVersion);
+        String since = knownVersion.isEmpty() || sink.digest().isEmpty()
+                ? ""
+                : "&" + ListDigest.PARAMETER + "=" + encode(knownVersion);
         Page page = task.idle(() -> page(LIMIT + since, acceptsStale)); // a page has its own deadline
         resourceVersion = null;
         knownVersion = "";
@@ -210,7 +212,8 @@ public final class ListWatch implements AutoCloseable {
         sink.listStarted();
         JsonNode metadata = pass(first);
         while (!metadata.path("continue").asString("").isEmpty()) {
-            String query = LIMIT + "&continue=" + encode(metadata.path("continue").asString(""));
+            String query =
+                    LIMIT + "&continue=" + encode(metadata.path("continue").asString(""));
             metadata = pass(task.idle(() -> nextPage(query)));
         }
         if (!task.isClosed()) {
@@ -270,8 +273,10 @@ public final class ListWatch implements AutoCloseable {
                 if (!JsonSpans.isComplete(page)) {
                     throw new IOException("the list is incomplete, or longer than " + MAX_PAGE_BYTES + " bytes");
                 }
-                return new Page(page, response.headers().apply(ListDigest.HEADER).stream().findFirst());
-} finally {
+                return new Page(
+                        page,
+                        response.headers().apply(ListDigest.HEADER).stream().findFirst());
+            } finally {
                 timeout.complete(false);
             }
         }
@@ -332,8 +337,8 @@ public final class ListWatch implements AutoCloseable {
         failedRequests = 0;
         if (task.isClosed()) {
             abort(response.body());
-}
-return response;
+        }
+        return response;
     }
 
     /** Closes the response body after the deadline. Completing the returned future with false cancels the timeout. */

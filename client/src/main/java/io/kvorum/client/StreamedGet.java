@@ -1,6 +1,5 @@
 package io.kvorum.client;
 
-import java.util.function.Function;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.http.HttpRequest;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Function;
 
 /** GET requests whose responses are not read into memory whole. Any status but 200 is an IOException. */
 public final class StreamedGet {
@@ -36,18 +36,19 @@ public final class StreamedGet {
      * @param acceptsStale whether a server without a quorum may respond
      * @throws KubernetesClientException if there is no response
      */
-    static Response open(KubernetesClient client, String path, String accept, boolean acceptsStale)
-            throws IOException {
+    static Response open(KubernetesClient client, String path, String accept, boolean acceptsStale) throws IOException {
         LocalRequest local = LocalRequest.of(client);
         if (local != null) {
             LocalCall.Response response = local.open("GET", path, accept);
-            return checked(path, response.status(), new Response(response.body(), response.headers()::all), acceptsStale);
+            return checked(
+                    path, response.status(), new Response(response.body(), response.headers()::all), acceptsStale);
         }
         HttpRequest.Builder request = RawRequest.request(client)
                 .uri(RawRequest.uri(client, path))
                 .header("Accept", accept)
                 .forStreaming();
-        HttpResponse<InputStream> response = RawRequest.send(client, "GET " + path, request, InputStream.class);
+        HttpResponse<InputStream> response =
+                ConnectionGate.pass(client, () -> RawRequest.send(client, "GET " + path, request, InputStream.class));
         return checked(path, response.code(), new Response(response.body(), response::headers), acceptsStale);
     }
 

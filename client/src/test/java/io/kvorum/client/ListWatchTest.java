@@ -1,14 +1,12 @@
 package io.kvorum.client;
 
-import io.kvorum.model.ListDigest;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.http.Endpoint;
+import io.kvorum.model.ListDigest;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -19,6 +17,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -79,7 +79,10 @@ class ListWatchTest {
 
     @Test
     void afterAnOutageOnlyTheChangedObjectsAreListed() throws Exception {
-        follow(list("9", "", map("a", "7"), map("b", "8")), "410", digest("a", "7", "b", "11") + list("12", "", map("b", "11")));
+        follow(
+                list("9", "", map("a", "7"), map("b", "8")),
+                "410",
+                digest("a", "7", "b", "11") + list("12", "", map("b", "11")));
 
         assertThat(requests).containsExactly("list", "watch 9", "list", "watch 12");
         assertThat(changedSince).containsExactly("9");
@@ -88,7 +91,11 @@ class ListWatchTest {
 
     @Test
     void anotherDigestLeadsToAWholeList() throws Exception {
-        follow(list("9", "", map("a", "7"), map("b", "8")), "410", digest("a", "5") + list("12", ""), list("12", "", map("a", "5")));
+        follow(
+                list("9", "", map("a", "7"), map("b", "8")),
+                "410",
+                digest("a", "5") + list("12", ""),
+                list("12", "", map("a", "5")));
 
         assertThat(requests).containsExactly("list", "watch 9", "list", "list", "watch 12");
         assertThat(changedSince).containsExactly("9");
@@ -150,7 +157,7 @@ class ListWatchTest {
         CountDownLatch done = new CountDownLatch(1);
         Endpoint server = exchange -> {
             if (done.getCount() > 0) {
-exchange.query().first(ListDigest.PARAMETER).ifPresent(changedSince::add);
+                exchange.query().first(ListDigest.PARAMETER).ifPresent(changedSince::add);
                 requests.add(
                         exchange.query().flag("watch")
                                 ? "watch "

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
@@ -23,7 +26,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
@@ -34,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TlsClientTest {
     private final MemoryApi api = new MemoryApi(InstantSource.system());
     private final List<String> callers = new CopyOnWriteArrayList<>();
+    private final Set<Object> connections = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> timedOut = new CompletableFuture<>();
     private CertificateAuthority authority;
     private X509TrustManager trust;
@@ -48,6 +54,7 @@ class TlsClientTest {
         trust = Trust.in(authority.chain());
         var keys = new ReloadableKeyManager(authority.issue(LeafProfile.server("server", List.of("127.0.0.1"))));
         Endpoint endpoint = exchange -> {
+            exchange.connection().ifPresent(connections::add);
             callers.add(
                     exchange.peerCertificates().isEmpty()
                             ? exchange.requestHeaders().first("Authorization").orElse("nobody")
@@ -101,6 +108,19 @@ class TlsClientTest {
     }
 
     @Test
+    void watchesAndRequestsShareOneConnection() throws Exception {
+        try (KubernetesClient client = Clients.overTls("test", uri(), TlsMaterial.token(trust, () -> "token"));
+                Informers informers = new Informers(client)) {
+            List.of(ConfigMap.class, Pod.class, Node.class, Service.class).forEach(informers::of);
+            assertThat(informers.start(Duration.ofSeconds(10))).isTrue();
+            new ObjectApi(client).create(map());
+
+            eventually(() -> assertThat(callers).hasSize(9));
+            assertThat(connections).hasSize(1);
+        }
+    }
+
+    @Test
     void tokenIsFetchedForEachRequest() {
         List<String> tokens = new CopyOnWriteArrayList<>(List.of("first", "second"));
         try (KubernetesClient client = Clients.overTls(
@@ -128,7 +148,9 @@ class TlsClientTest {
     private static void assertMetrics(KubernetesClient client, String host) throws Exception {
         assertThat(new ObjectApi(client).find(ConfigMap.class, new ObjectKey("default", "missing")))
                 .isEmpty();
-        StreamedGet.open(client, "/api/v1/configmaps?watch=true", "*/*", true).body().close();
+        StreamedGet.open(client, "/api/v1/configmaps?watch=true", "*/*", true)
+                .body()
+                .close();
 
         RestClientMetrics metrics = RestClientMetrics.of(client).orElseThrow();
         assertThat(metrics.requests())

@@ -324,6 +324,11 @@ public final class ApiServer implements Endpoint, AutoCloseable {
         return parts.audit().around(endpoint);
     }
 
+    /** Returns true if the RBAC policy and the pods of each node are loaded. */
+    public boolean canAuthorize() {
+        return authorizer.isReady();
+    }
+
     /** Returns true if every stage is ready. */
     public boolean isReady() {
         return authorizer.isReady()

@@ -1,16 +1,17 @@
 package io.kvorum.apiserver;
 
-import tools.jackson.databind.JsonNode;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.model.ListDigest;
 import java.nio.file.Path;
 import java.util.List;
-import io.kvorum.model.ListDigest;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Checks the lists with which an informer catches up. */
 class ChangedSinceTest {
@@ -42,7 +43,9 @@ class ChangedSinceTest {
     void theResponseHasTheChangedObjectsAndTheDigestOfAllSelectedOnes() throws Exception {
         var expected = new ListDigest();
         for (JsonNode map : admin.get(MAPS + "?labelSelector=app").at("/items")) {
-            expected.add("default/" + map.at("/metadata/name").asString(), map.at("/metadata/resourceVersion").asString());
+            expected.add(
+                    "default/" + map.at("/metadata/name").asString(),
+                    map.at("/metadata/resourceVersion").asString());
         }
 
         RunningServer.Answer changes = admin.get(SELECTED + "&kvorumChangedSince=" + listed);
@@ -63,6 +66,9 @@ class ChangedSinceTest {
     }
 
     private static List<String> names(RunningServer.Answer list) {
-        return list.at("/items").valueStream().map(item -> item.at("/metadata/name").asString()).toList();
+        return list.at("/items")
+                .valueStream()
+                .map(item -> item.at("/metadata/name").asString())
+                .toList();
     }
 }

@@ -90,7 +90,8 @@ public final class ObjectSummaries<T> implements Callable<List<T>> {
         if (event.type() == WatchEvent.Type.DELETED) {
             summaries.remove(object.key().toString());
         } else {
-            summaries.put(object.key().toString(), summarizer.apply(registry.tree(type, object)));
+            summaries.put(
+                    object.key().toString(), summarizer.apply(registry.tree(type, object.withoutManagedFields())));
         }
     }
 }

@@ -56,11 +56,15 @@ class ServicesTest {
         cluster.create(cluster.services, service("dns", address));
         cluster.delete(Cluster.type("networking.k8s.io/v1", "ipaddresses"), "10.43.0.10");
 
-        assertThatThrownBy(() -> cluster.create(cluster.services, service("x", address))).hasMessageContaining("provided IP is already allocated");
+        assertThatThrownBy(() -> cluster.create(cluster.services, service("x", address)))
+                .hasMessageContaining("provided IP is already allocated");
 
         cluster.delete(cluster.services, "dns");
         cluster.create(cluster.services, service("dns", ",'clusterIP':'10.43.0.11'"));
-        assertThat(cluster.create(cluster.services, service("x", address)).at("/spec/clusterIP").stringValue()).isEqualTo("10.43.0.10");
+        assertThat(cluster.create(cluster.services, service("x", address))
+                        .at("/spec/clusterIP")
+                        .stringValue())
+                .isEqualTo("10.43.0.10");
     }
 
     @Test

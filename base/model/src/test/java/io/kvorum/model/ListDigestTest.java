@@ -1,9 +1,10 @@
 package io.kvorum.model;
 
-import java.util.Set;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.HashSet;
 import java.util.List;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ListDigestTest {

@@ -1,6 +1,5 @@
 package io.kvorum.client.informer;
 
-import java.util.Map;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,12 +66,13 @@ final class Deduplication {
             return sharedList((ArrayList<?>) value, similar instanceof ArrayList<?> list ? list : List.of());
         } else if (value.getClass() == LinkedHashMap.class) {
             return sharedMap((Map<?, ?>) value, similar instanceof Map<?, ?> map ? map : Map.of());
-} else if (value instanceof Number || value instanceof Boolean) {
- return value.equals(similar) ? similar : value;
+        } else if (value instanceof Number || value instanceof Boolean) {
+            return value.equals(similar) ? similar : value;
         }
         Field[] fields = FIELDS.get(value.getClass());
         if (fields.length == 0) {
-            return value; }
+            return value;
+        }
         return sharedModel(value, fields, similar != null && similar.getClass() == value.getClass() ? similar : null);
     }
 

@@ -1,6 +1,5 @@
 package io.kvorum.client.informer;
 
-import io.kvorum.model.ListDigest;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -8,6 +7,7 @@ import io.kvorum.client.ApiResource;
 import io.kvorum.client.Json;
 import io.kvorum.client.ListWatch;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.model.ListDigest;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -187,7 +187,9 @@ public final class Informer<T extends HasMetadata> {
         public Optional<String> digest() {
             var digest = new ListDigest();
             for (T object : objects.all()) {
-                digest.add(ObjectKey.of(object).toString(), String.valueOf(object.getMetadata().getResourceVersion()));
+                digest.add(
+                        ObjectKey.of(object).toString(),
+                        String.valueOf(object.getMetadata().getResourceVersion()));
             }
             return Optional.of(digest.text());
         }

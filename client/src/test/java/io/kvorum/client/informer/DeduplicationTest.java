@@ -1,11 +1,12 @@
 package io.kvorum.client.informer;
 
-import io.fabric8.kubernetes.api.model.PodBuilder;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import io.fabric8.kubernetes.api.model.Pod;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.kvorum.client.Json;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class DeduplicationTest {
@@ -21,7 +22,8 @@ class DeduplicationTest {
         Pod first = stored(POD.formatted("a", "shop:1", 80, ""), null);
         Pod second = stored(POD.formatted("b", "shop:2", 80, ""), first);
 
-        assertThat(second.getMetadata().getLabels()).isSameAs(first.getMetadata().getLabels());
+        assertThat(second.getMetadata().getLabels())
+                .isSameAs(first.getMetadata().getLabels());
         assertThat(second.getSpec().getTolerations()).isSameAs(first.getSpec().getTolerations());
         assertThat(second.getSpec().getContainers().getFirst().getReadinessProbe())
                 .isSameAs(first.getSpec().getContainers().getFirst().getReadinessProbe());
@@ -53,7 +55,12 @@ class DeduplicationTest {
     void aBuilderMakesAModifiableCopy() {
         Pod pod = stored(POD.formatted("a", "shop:1", 80, ""), null);
 
-        Pod copy = new PodBuilder(pod).editMetadata().addToAnnotations("a", "b").addToFinalizers("c").endMetadata().build();
+        Pod copy = new PodBuilder(pod)
+                .editMetadata()
+                .addToAnnotations("a", "b")
+                .addToFinalizers("c")
+                .endMetadata()
+                .build();
 
         assertThat(copy.getMetadata().getAnnotations()).containsEntry("a", "b");
         assertThat(pod.getMetadata().getAnnotations()).isEmpty();

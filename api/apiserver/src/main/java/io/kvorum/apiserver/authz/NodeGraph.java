@@ -42,6 +42,11 @@ final class NodeGraph implements ClusterObjects.Listener, AutoCloseable {
     }
 
     @Override
+    public boolean needsManagedFields() {
+        return false;
+    }
+
+    @Override
     public void replaced(List<ObjectNode> all) {
         podsByNode.clear();
         nodeByPod.clear();

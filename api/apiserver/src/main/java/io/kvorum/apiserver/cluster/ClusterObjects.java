@@ -23,6 +23,10 @@ public interface ClusterObjects {
 
     /** Receives the objects of one kind, from one thread at a time. */
     interface Listener {
+        default boolean needsManagedFields() {
+            return true;
+        }
+
         /** Returns true if the listener needs changes of the object with this stored JSON. A skipped object is not parsed. */
         default boolean needs(Bytes json) {
             return true;

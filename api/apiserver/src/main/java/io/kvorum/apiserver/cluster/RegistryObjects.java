@@ -111,8 +111,7 @@ public final class RegistryObjects implements ClusterObjects {
             ObjectWatch watch = registry.watch(
                     type,
                     new WatchOptions("", Selection.EVERYTHING, "", WatchOptions.InitialEvents.AS_THE_VERSION_SAYS));
-            listener.replaced(MappedList.of(
-                    watch.initialEvents(), event -> listener.outline(registry.tree(type, event.object()))));
+            listener.replaced(MappedList.of(watch.initialEvents(), event -> outline(event.object())));
             isSynced = true;
             while (!task.isClosed()) {
                 task.progressed();
@@ -126,11 +125,16 @@ public final class RegistryObjects implements ClusterObjects {
             if (!listener.needs(stored.value())) {
                 return;
             }
-            ObjectNode object = listener.outline(registry.tree(type, stored));
+            ObjectNode object = outline(stored);
             switch (event.type()) {
                 case ADDED, MODIFIED -> listener.changed(object);
                 case DELETED -> listener.removed(object);
             }
+        }
+
+        private ObjectNode outline(StoredObject stored) {
+            return listener.outline(
+                    registry.tree(type, listener.needsManagedFields() ? stored : stored.withoutManagedFields()));
         }
 
         @Override

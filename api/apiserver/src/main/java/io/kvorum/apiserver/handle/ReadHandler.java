@@ -1,10 +1,5 @@
 package io.kvorum.apiserver.handle;
 
-import io.kvorum.model.Revision;
-import io.kvorum.registry.cache.ObjectPages;
-import io.kvorum.registry.cache.ObjectSnapshot;
-import io.kvorum.model.ListDigest;
-import java.util.regex.Pattern;
 import io.kvorum.apimachinery.codec.MetadataOnly;
 import io.kvorum.apimachinery.codec.NegotiatedFormat;
 import io.kvorum.apimachinery.codec.Representation;
@@ -19,7 +14,11 @@ import io.kvorum.apiserver.memory.RequestCosts;
 import io.kvorum.apiserver.watch.EventEncoding;
 import io.kvorum.apiserver.watch.TraefikEndpoints;
 import io.kvorum.apiserver.watch.WatchResponder;
+import io.kvorum.model.ListDigest;
+import io.kvorum.model.Revision;
 import io.kvorum.registry.Registry;
+import io.kvorum.registry.cache.ObjectPages;
+import io.kvorum.registry.cache.ObjectSnapshot;
 import io.kvorum.registry.cache.StoredObject;
 import io.kvorum.registry.request.ListOptions;
 import io.kvorum.registry.request.LookupResult;
@@ -32,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** Handles get, list and watch. Thread-safe. */
 final class ReadHandler {
@@ -117,7 +117,9 @@ final class ReadHandler {
         if (changed.size() > options.limit() || changed.bytes() > ObjectSnapshot.MAX_LIMITED_BYTES) {
             return Optional.empty();
         }
-        call.exchange().responseHeaders().set(ListDigest.HEADER, all.items().digest(call.type().storagePrefix()));
+        call.exchange()
+                .responseHeaders()
+                .set(ListDigest.HEADER, all.items().digest(call.type().storagePrefix()));
         return Optional.of(new ObjectList(changed, all.revision(), "", null, all.staleSince(), all.unreadable()));
     }
 

@@ -21,13 +21,15 @@ public final class CachedObject {
     private final long revision;
     private final int length;
     private final int heapBytes;
+    private final int nodeNameHash;
     private final boolean isAsStored;
     private volatile @Nullable Bytes value;
     private volatile @Nullable Bytes projection;
     private volatile @Nullable Bytes protobuf;
 
     /** @param isDecoded whether built-in components keep decoded copies of the object */
-    CachedObject(StoredObject object, boolean isDecoded) {
+    CachedObject(StoredObject object, boolean isDecoded, int nodeNameHash) {
+        this.nodeNameHash = nodeNameHash;
         // The key may be a slice of the record that holds the value.
         this.key = new Key(Bytes.wrap(object.key().bytes().toByteArray()));
         this.revision = object.revision().value();
@@ -53,6 +55,11 @@ public final class CachedObject {
     /** The estimated heap that the object costs in the whole process, apart from its cached value. */
     int heapBytes() {
         return heapBytes;
+    }
+
+    /** See {@link NodeNameHash}. */
+    int nodeNameHash() {
+        return nodeNameHash;
     }
 
     /** Returns true if the value has the same bytes as in the store; false if it was decrypted or converted. */

@@ -1,7 +1,7 @@
 package io.kvorum.registry.cache;
 
-import io.kvorum.model.ListDigest;
 import io.kvorum.model.Key;
+import io.kvorum.model.ListDigest;
 import io.kvorum.model.Revision;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -77,7 +77,9 @@ public final class ObjectPages extends AbstractList<StoredObject> {
     public String digest(String storagePrefix) {
         var digest = new ListDigest();
         for (CachedObject entry : entries) {
-            digest.add(entry.key().bytes().utf8().substring(storagePrefix.length()), entry.revision().toString());
+            digest.add(
+                    entry.key().bytes().utf8().substring(storagePrefix.length()),
+                    entry.revision().toString());
         }
         return digest.text();
     }

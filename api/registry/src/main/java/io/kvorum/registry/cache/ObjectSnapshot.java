@@ -56,13 +56,15 @@ public final class ObjectSnapshot {
     public Page select(KeyRange range, Selection selection, long limit) {
         ObjectPages items = new ObjectPages(source, revision);
         boolean isAdjacent = false;
+        int node = NodeNameHash.of(selection);
         for (CachedObject entry : tree.from(range.start(), range.end())) {
             if (isFull(items, limit)) {
                 return new Page(
                         items,
                         tree.rankOfEnd(range.end()) - tree.rank(entry.key().bytes()));
             }
-            boolean matches = source.matches(entry, selection, revision);
+            boolean matches =
+                    !NodeNameHash.differ(entry.nodeNameHash(), node) && source.matches(entry, selection, revision);
             if (matches) {
                 items.append(entry, isAdjacent);
             }

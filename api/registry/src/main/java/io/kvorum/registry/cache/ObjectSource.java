@@ -31,12 +31,14 @@ final class ObjectSource {
     private final SelectorProjection projector;
     private final boolean isNamespaced;
     private final boolean isDecoded;
+    private final boolean isPod;
 
     ObjectSource(Store store, ValueReader values, ResourceType type, FieldLabels fields) {
         this.store = store;
         this.values = values;
         this.projector = new SelectorProjection(fields);
         this.isNamespaced = type.isNamespaced();
+        this.isPod = type.id().qualified().equals("pods");
         this.isDecoded = type.schema().startsWith("io.k8s.")
                 ? !NOT_DECODED.contains(type.id().resource())
                 : DECODED_GROUPS.contains(type.id().group());
@@ -46,7 +48,9 @@ final class ObjectSource {
     @Nullable
     CachedObject entry(KeyValue item) {
         StoredObject object = values.read(item);
-        return object == null ? null : new CachedObject(object, isDecoded);
+        return object == null
+                ? null
+                : new CachedObject(object, isDecoded, isPod ? NodeNameHash.ofPod(object.value()) : NodeNameHash.ANY);
     }
 
     void evict(CachedObject object) {

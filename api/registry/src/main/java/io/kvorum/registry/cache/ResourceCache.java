@@ -224,7 +224,8 @@ final class ResourceCache {
 
     Optional<ObjectSnapshot> pagedSnapshot(Revision revision) {
         return locked(() -> paged.stream()
-                .filter(kept -> !revision.isBefore(kept.since()) && !kept.snapshot().revision().isBefore(revision))
+                .filter(kept -> !revision.isBefore(kept.since())
+                        && !kept.snapshot().revision().isBefore(revision))
                 .findFirst()
                 .map(kept -> kept.snapshot().at(revision)));
     }

@@ -2,6 +2,7 @@ package io.kvorum.registry.cache;
 
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
+import io.kvorum.model.ManagedFieldsText;
 import io.kvorum.model.Revision;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,11 @@ public final class StoredObject {
         this.key = key;
         this.value = value;
         this.revision = revision;
+    }
+
+    /** Returns a copy that is faster to parse. */
+    public StoredObject withoutManagedFields() {
+        return new StoredObject(key, Bytes.wrap(ManagedFieldsText.without(value)), revision);
     }
 
     public Key key() {

@@ -1,13 +1,13 @@
 package io.kvorum.registry.service;
 
-import java.util.Set;
-import io.kvorum.model.Revision;
-import java.util.Map;
-import java.util.HashSet;
-import java.util.HashMap;
-import java.util.List;
 import io.kvorum.model.Key;
+import io.kvorum.model.Revision;
 import io.kvorum.mvcc.KeyValue;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * The cluster IPs of the stored Services. Data from Kubernetes before 1.33 has no IPAddress objects, and a user can delete one. Reads the
@@ -43,6 +43,8 @@ final class ServiceAddressIndex {
     }
 
     private List<String> read(Key key) {
-        return services.find(key).map(service -> ServiceAllocator.addresses(service.path("spec"))).orElse(List.of());
+        return services.find(key)
+                .map(service -> ServiceAllocator.addresses(service.path("spec")))
+                .orElse(List.of());
     }
 }

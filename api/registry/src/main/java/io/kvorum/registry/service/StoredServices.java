@@ -1,11 +1,10 @@
 package io.kvorum.registry.service;
 
-import java.util.Optional;
-import io.kvorum.mvcc.Operation;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.Revision;
 import io.kvorum.mvcc.KeyValue;
+import io.kvorum.mvcc.Operation;
 import io.kvorum.registry.cache.UnreadableValue;
 import io.kvorum.registry.request.ValueEncryption;
 import io.kvorum.registry.storage.ObjectFormat;
@@ -15,6 +14,7 @@ import io.kvorum.store.KeyScan;
 import io.kvorum.store.Store;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -32,7 +32,15 @@ record StoredServices(Store store, ValueEncryption encryption) {
 
     /** Returns the keys and revisions of the Services in the local replica. */
     List<KeyValue> keys() {
-        var keysOnly = new Operation.Range(SERVICES, Revision.ZERO, 0, Operation.SortOrder.NONE, Operation.SortTarget.KEY, true, false, Operation.RevisionFilter.NONE);
+        var keysOnly = new Operation.Range(
+                SERVICES,
+                Revision.ZERO,
+                0,
+                Operation.SortOrder.NONE,
+                Operation.SortTarget.KEY,
+                true,
+                false,
+                Operation.RevisionFilter.NONE);
         return store.range(keysOnly, Consistency.SERIALIZABLE).answer().items();
     }
 

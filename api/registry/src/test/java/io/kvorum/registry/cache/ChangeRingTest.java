@@ -31,7 +31,7 @@ class ChangeRingTest {
 
     private Change added(int revision) {
         var object = new StoredObject(Key.of("/registry/pods/p"), Bytes.utf8("{}"), new Revision(revision));
-        var change = new Change(null, new CachedObject(object, false), new Revision(revision));
+        var change = new Change(null, new CachedObject(object, false, NodeNameHash.ANY), new Revision(revision));
         ring.add(change);
         return change;
     }

@@ -21,7 +21,7 @@ class ProtobufCacheTest {
     private final ProtobufCache cache = new ProtobufCache(limit::get, nanos::get);
     private final List<CachedObject> entries = IntStream.range(0, 5)
             .mapToObj(i -> new StoredObject(Key.of("/registry/pods/" + i), Bytes.utf8("{}"), new Revision(i + 1)))
-            .map(object -> new CachedObject(object, false))
+            .map(object -> new CachedObject(object, false, NodeNameHash.ANY))
             .toList();
 
     /** Reads all entries, and returns the positions of those that were encoded. */

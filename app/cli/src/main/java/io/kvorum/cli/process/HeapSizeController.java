@@ -127,7 +127,7 @@ public final class HeapSizeController implements AutoCloseable {
     private static long alertBytes(Heap heap) {
         long survived = heap.survivedBytes();
         // Far below the heap limit, allow more garbage in exchange for fewer full collections.
-        long growth = survived < heap.limitBytes() / 16 ? survived / 2 : survived / 4;
+        long growth = survived < heap.limitBytes() / 3 ? survived / 2 : survived / 4;
         return survived == 0 ? START_BYTES : survived + Math.max(growth, ALERT_GROWTH_BYTES);
     }
 

@@ -4,6 +4,7 @@ import io.kvorum.apimachinery.codec.ObjectScanner;
 import io.kvorum.apimachinery.codec.ObjectScanner.Scanned;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.model.Bytes;
+import io.kvorum.model.ManagedFieldsText;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -87,7 +88,7 @@ public final class Selection {
     }
 
     private Scanned scan(Bytes json) {
-        return scanner.scan(json.toByteArray());
+        return scanner.scan(ManagedFieldsText.without(json));
     }
 
     /** The value that a field selector sees for one of its fields. */

@@ -4,6 +4,7 @@ import io.kvorum.apimachinery.codec.JsonText;
 import io.kvorum.apimachinery.codec.ObjectScanner;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.model.Bytes;
+import io.kvorum.model.ManagedFieldsText;
 import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.node.ObjectNode;
@@ -36,7 +37,7 @@ public final class SelectorProjection {
     }
 
     public Bytes of(Bytes json) {
-        ObjectScanner.Scanned scanned = scanner.scan(json.toByteArray());
+        ObjectScanner.Scanned scanned = scanner.scan(ManagedFieldsText.without(json));
         ObjectNode reduced = Tree.object();
         scanned.labels()
                 .forEach((key, value) -> reduced.withObjectProperty("metadata")
@@ -66,7 +67,7 @@ public final class SelectorProjection {
      * @param namespace empty for a cluster-scoped object
      */
     public ObjectScanner.Scanned attributes(Bytes json, String namespace, String name) {
-        ObjectScanner.Scanned scanned = scanner.scan(json.toByteArray());
+        ObjectScanner.Scanned scanned = scanner.scan(ManagedFieldsText.without(json));
         scanned.fields().put(NAME, name);
         scanned.fields().put(NAMESPACE, namespace);
         return scanned;

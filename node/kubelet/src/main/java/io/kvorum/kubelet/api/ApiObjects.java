@@ -39,16 +39,21 @@ public final class ApiObjects implements ClusterObjects {
     private final ObjectApi api;
     private final Informer<Service> services;
     private final InstantSource clock;
+    private final RootCaCache rootCa;
 
     public ApiObjects(ObjectApi api, Informer<Service> services, InstantSource clock) {
         this.api = api;
         this.services = services;
         this.clock = clock;
+        this.rootCa = new RootCaCache(
+                namespace -> api.find(ConfigMap.class, new ObjectKey(namespace, RootCaCache.NAME)), System::nanoTime);
     }
 
     @Override
     public Optional<ConfigMap> configMap(String namespace, String name) {
-        return api.find(ConfigMap.class, new ObjectKey(namespace, name));
+        return name.equals(RootCaCache.NAME)
+                ? rootCa.find(namespace)
+                : api.find(ConfigMap.class, new ObjectKey(namespace, name));
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.kvorum.network.kernel;
 
-import java.nio.ByteBuffer;
 import io.kvorum.model.IpFamily;
+import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -28,7 +28,11 @@ public final class RuleCounter {
     /** Returns a number that changes with every nftables transaction on this host. */
     public static int generation() {
         // Unlike the attributes of routing messages, this one is in network byte order.
-        return ByteBuffer.wrap(GENERATION.get(0, "").flatMap(reply -> reply.attribute(NFTA_GEN_ID)).orElseThrow()).getInt();
+        return ByteBuffer.wrap(GENERATION
+                        .get(0, "")
+                        .flatMap(reply -> reply.attribute(NFTA_GEN_ID))
+                        .orElseThrow())
+                .getInt();
     }
 
     /** Runs exactly one transaction of the table's owner. It causes no count unless there was another transaction. */

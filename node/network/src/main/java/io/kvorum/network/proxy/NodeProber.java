@@ -51,6 +51,9 @@ public final class NodeProber implements AutoCloseable {
      * together about 0.2 ms of CPU time.
      */
     private static final Duration PROBE_SPACING = Duration.ofMillis(40);
+    /** A pass visits every node, so a larger cluster has fewer passes, each of which sends several probes. */
+    private static final Duration PASS_SPACING_PER_NODE = Duration.ofNanos(500_000);
+
     /** After this time the kernel would retransmit the SYN. */
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -170,6 +173,7 @@ public final class NodeProber implements AutoCloseable {
             reopenSelector();
         }
         timeOutProbes();
+        long startNanos = System.nanoTime();
         long waitMillis = probeDueNodes();
         routing.ifPresent(this::notifyOfChanges);
         routing.ifPresent(this::notifyOfStops);
@@ -178,12 +182,21 @@ public final class NodeProber implements AutoCloseable {
         }
         try {
             task.idle(() -> selector.select(this::receive, waitMillis));
+            receiveUntil(startNanos + PASS_SPACING_PER_NODE.toNanos() * targets.size());
         } catch (IOException failure) {
             closeSelector();
             throw failure;
         }
         if (Thread.interrupted()) {
             throw new InterruptedException(); // A pending interrupt would end every selection at once.
+        }
+    }
+
+    private void receiveUntil(long endNanos) throws IOException {
+        long millis = Duration.ofNanos(endNanos - System.nanoTime()).toMillis();
+        while (millis > 0 && !Thread.currentThread().isInterrupted()) {
+            selector.select(this::receive, millis);
+            millis = Duration.ofNanos(endNanos - System.nanoTime()).toMillis();
         }
     }
 

@@ -52,9 +52,9 @@ class KernelChangesTest {
     public static void main(String[] args) throws InterruptedException {
         if (args[0].equals("events")) {
             removeParts();
-} else if (args[0].equals("counter")) {
-countRules();
-} else {
+        } else if (args[0].equals("counter")) {
+            countRules();
+        } else {
             changeLegacyTable(IpFamily.IPV4);
             changeLegacyTable(IpFamily.IPV6);
         }

@@ -50,6 +50,10 @@ final class ProxiedConnection implements AutoCloseable {
     void run(Supplier<List<Upstream>> candidates) {
         try (this) {
             client.setTcpNoDelay(true);
+            // Until a server responds, closing resets the connection. After an orderly close during the handshake, the
+            // JDK's HTTP client
+            // would never use HTTP/2 with this address again.
+            client.setSoLinger(true, 0);
             client.setSoTimeout((int) FIRST_WORDS.toMillis());
             byte[] flight = ClientHello.read(client.getInputStream());
             Answered answered = search(candidates.get(), flight);
@@ -59,6 +63,7 @@ final class ProxiedConnection implements AutoCloseable {
             }
             try {
                 client.setSoTimeout(0);
+                client.setSoLinger(false, 0);
                 client.getOutputStream()
                         .write(
                                 answered.firstWords().array(),

@@ -9,6 +9,7 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,6 +89,22 @@ class LoadBalancerTest {
 
         for (int i = 0; i < 20; i++) {
             assertThat(ask(balancer)).isEqualTo("two");
+        }
+    }
+
+    @Test
+    void aConnectionIsResetIfNoServerResponds() throws IOException {
+        LoadBalancer balancer = balancer(one.url());
+        one.die();
+
+        try (var socket =
+                new Socket(InetAddress.getLoopbackAddress(), balancer.listener().getLocalPort())) {
+            socket.setSoTimeout(20_000);
+            socket.getOutputStream().write("who\n".getBytes(StandardCharsets.UTF_8));
+
+            assertThatThrownBy(() -> socket.getInputStream().read())
+                    .isInstanceOf(SocketException.class)
+                    .hasMessageContaining("reset");
         }
     }
 
