@@ -93,6 +93,7 @@ public final class ListWatch implements AutoCloseable {
     }
 
     /** @param digest present if the page has only the changed objects */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Page(byte[] json, Optional<String> digest) {}
 
     private final KubernetesClient client;

@@ -82,6 +82,9 @@ final class Deduplication {
         boolean isEqual = similar != null;
         for (Field field : fields) {
             Object own = field.get(model);
+            if (own == null && !isEqual) {
+                continue;
+            }
             Object other = similar == null ? null : field.get(similar);
             Object part = shared(own, other);
             if (part != own) {

@@ -210,9 +210,9 @@ final class ResourceCache {
                 if (kept.snapshot().hasSameObjects(snapshot)) {
                     latest = latest.revision().isBefore(kept.snapshot().revision()) ? kept.snapshot() : latest;
                     since = kept.since().isBefore(since) ? kept.since() : since;
-                    paged.remove(kept);
                 }
             }
+            paged.removeIf(kept -> kept.snapshot().hasSameObjects(snapshot));
             paged.addLast(new PagedSnapshot(latest, since, System.nanoTime() + PAGED_SNAPSHOT_LIFETIME.toNanos()));
             while (paged.size() > MAX_PAGED_SNAPSHOTS) {
                 paged.pollFirst();

@@ -61,7 +61,10 @@ public final class Tree {
     /** Returns the string, number or boolean at the path as text, or the empty string if there is none. */
     public static String scalar(JsonNode node, String... path) {
         JsonNode found = at(node, path);
-        return found.isString() ? found.stringValue() : found.isValueNode() ? found.toString() : "";
+        if (found.isString() || found.isIntegralNumber() || found.isBoolean()) {
+            return found.asString();
+        }
+        return found.isValueNode() ? found.toString() : "";
     }
 
     /** Returns the elements of the list at the path; empty if there is no list. */
