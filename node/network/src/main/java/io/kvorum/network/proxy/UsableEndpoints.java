@@ -32,13 +32,10 @@ final class UsableEndpoints {
 
     /** Adds all slices of one Service. */
     void add(List<EndpointSlice> ofService) {
-        slices.addAll(ofService);
-        if (!starting.isEmpty()
+        boolean hasAlternative = !starting.isEmpty()
                 && endpoints(ofService)
-                        .anyMatch(
-                                each -> FailFast.isReady(each) && !isOn(unreachable, each) && !isOn(starting, each))) {
-            endpoints(ofService).filter(each -> isOn(starting, each)).forEach(avoided::add);
-        }
+                        .anyMatch(each -> FailFast.isReady(each) && !isOn(unreachable, each) && !isOn(starting, each));
+        add(ofService, hasAlternative ? starting : Set.of());
     }
 
     /**
@@ -48,15 +45,28 @@ final class UsableEndpoints {
      * @param ownServer used if all listed servers are unreachable, because a server cannot list itself without a quorum
      */
     void addApiServers(List<EndpointSlice> stored, Set<String> stopped, Optional<String> ownServer) {
-        slices.addAll(stored);
-        if (endpoints(stored).anyMatch(each -> isUsable(each) && !isOn(stopped, each))) {
-            endpoints(stored).filter(each -> isOn(stopped, each)).forEach(avoided::add);
-        }
+        boolean hasAlternative = endpoints(stored).anyMatch(each -> isUsable(each) && !isOn(stopped, each));
+        add(stored, hasAlternative ? stopped : Set.of());
         if (!stored.isEmpty() && endpoints(stored).noneMatch(this::isUsable)) {
             ownServer
                     .map(address -> new EndpointBuilder().withAddresses(address).build())
                     .ifPresent(own -> slices.add(
                             stored.getFirst().edit().withEndpoints(own).build()));
+        }
+    }
+
+    /** Copies a slice with avoided endpoints, because the slices of other Services may share its instances. */
+    private void add(List<EndpointSlice> ofService, Set<String> avoidedNodes) {
+        for (EndpointSlice slice : ofService) {
+            if (avoidedNodes.isEmpty() || endpoints(List.of(slice)).noneMatch(each -> isOn(avoidedNodes, each))) {
+                slices.add(slice);
+            } else {
+                EndpointSlice copy = slice.edit().build();
+                copy.getEndpoints().stream()
+                        .filter(each -> isOn(avoidedNodes, each))
+                        .forEach(avoided::add);
+                slices.add(copy);
+            }
         }
     }
 

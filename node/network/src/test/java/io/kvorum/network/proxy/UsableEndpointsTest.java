@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -57,5 +58,17 @@ class UsableEndpointsTest {
         endpoints.addApiServers(on(nodes), Set.of("stopped"), Optional.empty());
 
         assertThat(usable()).isEqualTo(expected);
+    }
+
+    @Test
+    void anEndpointThatTwoServicesShareIsAvoidedOnlyInTheOneWithAnAlternative() {
+        List<EndpointSlice> first = on("starting up");
+        var second = new EndpointSlice();
+        second.setEndpoints(List.of(first.getFirst().getEndpoints().getFirst()));
+
+        endpoints.add(first);
+        endpoints.add(List.of(second));
+
+        assertThat(usable()).isEqualTo("up starting");
     }
 }
