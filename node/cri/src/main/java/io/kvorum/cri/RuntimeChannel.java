@@ -11,6 +11,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class RuntimeChannel extends Channel implements AutoCloseable {
     private static final int LARGEST_MESSAGE_BYTES = 16 << 20;
     private static final String AUTHORITY = "localhost";
+    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
 
     private record Open(MultiThreadIoEventLoopGroup loop, ManagedChannel channel) {}
 
@@ -66,7 +68,13 @@ public final class RuntimeChannel extends Channel implements AutoCloseable {
     public synchronized void close() {
         Open known = open;
         if (known != null) {
-            known.channel().shutdownNow();
+            try {
+                // The channel closes its connection on the event loop, which logs an error for each task that it
+                // rejects.
+                known.channel().shutdownNow().awaitTermination(CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
             known.loop().shutdownGracefully(0, 100, TimeUnit.MILLISECONDS);
         }
     }
