@@ -20,10 +20,10 @@ final class SerialHeap implements HeapSizeController.Heap {
     /** The young generation under load. It is larger if the old generation is, up to {@code MaxNewSize}. */
     private static final long LARGE_YOUNG_BYTES = 24L << 20;
 
-    /** Extra free space in the old generation, in percent, because the size that survives varies between collections. */
-    private static final int MARGIN = 5;
+    /** Extra capacity of the old generation, in percent, because the size that survives varies between collections. */
+    private static final int MARGIN = 10;
 
-    /** The maximum free percentage of the old generation; the JVM rejects 100. This value is also used before the first full collection. */
+    /** The maximum free percentage of the old generation; the JVM rejects 100. */
     private static final int MOST = 95;
 
     private final MemoryPoolMXBean old;
@@ -101,7 +101,9 @@ final class SerialHeap implements HeapSizeController.Heap {
     /** Returns the free percentage of the old generation that gives the young generation at least its size under load. */
     private int freeForLargeYoung() {
         long capacity = number("NewRatio") * Math.min(LARGE_YOUNG_BYTES, number("MaxNewSize"));
-        return Math.clamp(100 - 100 * survivedBytes() / capacity + MARGIN, 0, MOST);
+        long survived = survivedBytes();
+        long expected = survived == 0 ? oldBytes() : survived;
+        return Math.clamp(100 - 100 * expected / (capacity + capacity * MARGIN / 100), 0, MOST);
     }
 
     private void set(String option, int value) {

@@ -20,7 +20,7 @@ final class SerialHeapTest {
 
         assertThat(sizes).hasSize(3);
         assertThat(sizes.get(0)).isBetween(8 * MB, 12 * MB);
-        assertThat(sizes.get(1)).isBetween(18 * MB, 24 * MB);
+        assertThat(sizes.get(1)).isBetween(18 * MB, 28 * MB);
         assertThat(sizes.get(2)).isEqualTo(sizes.get(0));
     }
 
