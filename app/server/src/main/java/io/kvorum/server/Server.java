@@ -92,8 +92,6 @@ final class Server implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
     private static final Duration BOOTSTRAP_LIMIT = Duration.ofMinutes(1);
     private static final Duration KUBELET_LIMIT = Duration.ofMinutes(2);
-    private static final Duration AUTHORIZER_LIMIT = Duration.ofSeconds(15);
-    private static final Duration AUTHORIZER_CHECK = Duration.ofMillis(10);
     /** Time for in-flight requests to finish when the server stops. */
     private static final Duration DRAIN = Duration.ofSeconds(5);
 
@@ -360,7 +358,7 @@ final class Server implements AutoCloseable {
         Supervisor supervisor = new SupervisorFactory(config, certificates, clock)
                 .of(token::password, api, certificateManager, revocations.names(), tunnels, routed);
         new AddonStartup(config, certificates, parts, clock).serveMetrics(api);
-        awaitAuthorizer(api);
+        ListenerDelay.await(api, store, this::rejectStopped);
         HttpsServer https = listen(
                 certificates, certificateManager.servingKeys(), revocations.guard(supervisor.auditedBy(api::audited)));
         revocations.enforceOn(https);
@@ -405,18 +403,6 @@ final class Server implements AutoCloseable {
                 () -> membership.servers().stream()
                         .map(server -> server.id().toString())
                         .toList());
-    }
-
-    /**
-     * Delays the listener, because the handshakes of many returning agents would take the CPU from the loading that their requests wait
-     * for. A server without a leader does not wait, because the other servers may need its port to form a quorum.
-     */
-    private void awaitAuthorizer(ApiServer api) throws InterruptedException {
-        long end = System.nanoTime() + AUTHORIZER_LIMIT.toNanos();
-        while (!api.canAuthorize() && store.store().leaderlessSince().isEmpty() && System.nanoTime() - end < 0) {
-            rejectStopped();
-            Thread.sleep(AUTHORIZER_CHECK);
-        }
     }
 
     private HttpsServer listen(ServerCertificates certificates, ReloadableKeyManager keys, Endpoint endpoint) {
