@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"io"
+	"time"
 )
 
 // encoding holds the functions that differ between JSON and protobuf clients.
@@ -37,7 +38,7 @@ type manifest struct {
 type object []field
 
 // field has a JSON name and a protobuf number. JSON inlines the object of a field without a name.
-// The value is a string, int, []string, object, []object, stringMap, quantities or intOrString.
+// The value is a string, int, []string, object, []object, stringMap, quantities, intOrString or microTime.
 type field struct {
 	name   string
 	number int
@@ -48,4 +49,5 @@ type (
 	stringMap   map[string]string
 	quantities  map[string]string
 	intOrString int
+	microTime   time.Time
 )

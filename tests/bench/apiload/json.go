@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"time"
 )
 
 const jsonMediaType = "application/json"
@@ -20,6 +21,10 @@ func (o object) MarshalJSON() ([]byte, error) {
 	o.addTo(members)
 	return json.Marshal(members)
 }
+
+func (t microTime) String() string { return time.Time(t).UTC().Format("2006-01-02T15:04:05.000000Z") }
+
+func (t microTime) MarshalJSON() ([]byte, error) { return json.Marshal(t.String()) }
 
 func (o object) addTo(members map[string]any) {
 	for _, f := range o {

@@ -16,7 +16,6 @@ const (
 	// These match the kubelet's defaults.
 	leaseSeconds  = 40
 	renewInterval = 10 * time.Second
-	microTime     = "2006-01-02T15:04:05.000000Z"
 )
 
 // nodeSet describes simulated nodes: Node objects with a Lease and no kubelet.
@@ -83,7 +82,7 @@ func (b *bench) renewLeases(count int) (stop func()) {
 }
 
 func renewal() string {
-	return `{"spec":{"renewTime":"` + time.Now().UTC().Format(microTime) + `"}}`
+	return fmt.Sprintf(`{"spec":{"renewTime":%q}}`, microTime(time.Now()))
 }
 
 // awaitSchedulable waits until the node lifecycle controller has removed the taint that every new node gets.
@@ -108,9 +107,11 @@ func node(i int, zoned bool) manifest {
 	}})
 }
 
+// lease has a renewal time, without which upstream's node lifecycle controller ignores all later renewals.
 func lease(i int) manifest {
 	return manifest{"coordination.k8s.io/v1", "Lease", object{
 		metadata(named(nodeName(i))),
-		spec(field{"holderIdentity", 1, nodeName(i)}, field{"leaseDurationSeconds", 2, leaseSeconds}),
+		spec(field{"holderIdentity", 1, nodeName(i)}, field{"leaseDurationSeconds", 2, leaseSeconds},
+			field{"renewTime", 4, microTime(time.Now())}),
 	}}
 }

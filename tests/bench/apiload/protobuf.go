@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
+	"time"
 )
 
 const (
@@ -65,6 +66,8 @@ func appendField(out []byte, number int, value any) []byte {
 		out = appendField(out, number, string(appendObject(nil, value)))
 	case intOrString:
 		out = appendField(out, number, object{{"type", 1, 0}, {"intVal", 2, int(value)}})
+	case microTime:
+		out = appendField(out, number, object{{"seconds", 1, int(time.Time(value).Unix())}})
 	case []string:
 		for _, element := range value {
 			out = appendField(out, number, element)

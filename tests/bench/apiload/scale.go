@@ -246,6 +246,9 @@ func (s *scale) measureRestart(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if ready := before.count(item.ready); ready < len(before.Items) {
+		return fmt.Errorf("only %d of %d nodes stayed Ready before the restart", ready, len(before.Items))
+	}
 	ctx, cancel := context.WithTimeout(ctx, scaleTimeout)
 	defer cancel()
 	if _, err := s.restartStep(ctx, "stop"); err != nil {
