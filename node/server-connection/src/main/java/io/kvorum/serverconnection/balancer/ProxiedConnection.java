@@ -50,9 +50,8 @@ final class ProxiedConnection implements AutoCloseable {
     void run(Supplier<List<Upstream>> candidates) {
         try (this) {
             client.setTcpNoDelay(true);
-            // Until a server responds, closing resets the connection. After an orderly close during the handshake, the
-            // JDK's HTTP client
-            // would never use HTTP/2 with this address again.
+            // Until a server responds, closing resets the connection. After an orderly close during the handshake,
+            // the JDK's HTTP client would never use HTTP/2 with this address again.
             client.setSoLinger(true, 0);
             client.setSoTimeout((int) FIRST_WORDS.toMillis());
             byte[] flight = ClientHello.read(client.getInputStream());
