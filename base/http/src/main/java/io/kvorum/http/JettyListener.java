@@ -189,8 +189,9 @@ final class JettyListener {
         http.setSendServerVersion(false);
         http.setRequestHeaderSize(config.headerLimitBytes());
         http.setResponseHeaderSize(RESPONSE_HEADER_BYTES);
-        // One TLS record. The time to collect HTTP/2 frames up to this size is quadratic in their number.
-        http.setOutputBufferSize(16 * 1024);
+        // The time to collect HTTP/2 frames up to this size is quadratic in their number. The size must exceed
+        // one full frame, which would otherwise be sent alone, with its last 9 bytes in a second TLS record.
+        http.setOutputBufferSize(17 * 1024);
         http.setHeaderCacheSize(0); // It takes 100 KB for each HTTP/1.1 connection.
         // Jetty does not route by path here: routing and authorization use only the decoded path of Exchange.
         http.setUriCompliance(UriCompliance.UNSAFE);
