@@ -1,5 +1,6 @@
 package io.kvorum.network.kernel;
 
+import io.kvorum.model.IpFamily;
 import io.kvorum.model.task.BackgroundTask;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -13,7 +14,11 @@ public final class NetworkEvents implements AutoCloseable {
     /** RTMGRP_LINK, NEIGH, IPV4_IFADDR, IPV4_ROUTE, IPV6_IFADDR and IPV6_ROUTE. */
     private static final int GROUPS = 0x1 | 0x4 | 0x10 | 0x40 | 0x100 | 0x400;
 
+    private static final int RTM_NEWADDR = 20;
     private static final int RTM_NEWNEIGH = 28;
+    private static final int LOAD_BYTE = 0x30;
+    private static final int JUMP_IF_EQUAL = 0x15;
+    private static final int RETURN = 0x06;
     private static final Duration RESYNC = Duration.ofSeconds(30);
 
     /** An interrupt does not end the system call. */
@@ -42,7 +47,7 @@ public final class NetworkEvents implements AutoCloseable {
 
     /** Subscribes before it calls the listener, so that no change is missed. Closing the socket discards its notifications. */
     private void awaitChange() {
-        try (KernelSocket socket = KernelSocket.forNotifications(GROUPS, withoutNeighborUpdates())) {
+        try (KernelSocket socket = KernelSocket.forNotifications(GROUPS, withoutRoutineUpdates())) {
             listener.run();
             task.progressed();
             var _ = task.idle(() -> awaitNotification(socket));
@@ -61,17 +66,31 @@ public final class NetworkEvents implements AutoCloseable {
         return false;
     }
 
-    /** Returns a classic BPF program that drops the notifications that ordinary ARP traffic causes. */
-    private static byte[] withoutNeighborUpdates() {
-        ByteBuffer program = ByteBuffer.allocate(32).order(ByteOrder.nativeOrder());
-        // Loads the low byte of nlmsg_type. All supported CPUs are little-endian.
-        program.putShort((short) 0x30).put((byte) 0).put((byte) 0).putInt(4);
-        // Skips the next instruction unless the type matches.
-        program.putShort((short) 0x15).put((byte) 0).put((byte) 1).putInt(RTM_NEWNEIGH);
+    /**
+     * Returns a classic BPF program that drops the notifications of ordinary ARP traffic, and those of each renewal of a virtual IP. A
+     * single address that is new is still noticed, because the kernel adds a local route for it.
+     */
+    private static byte[] withoutRoutineUpdates() {
+        ByteBuffer program = ByteBuffer.allocate(64).order(ByteOrder.nativeOrder());
+        // The low byte of nlmsg_type. All supported CPUs are little-endian.
+        instruction(program, LOAD_BYTE, 0, 0, 4);
+        instruction(program, JUMP_IF_EQUAL, 4, 0, RTM_NEWNEIGH);
+        instruction(program, JUMP_IF_EQUAL, 0, 4, RTM_NEWADDR);
+        // ifa_prefixlen
+        instruction(program, LOAD_BYTE, 0, 0, 17);
+        instruction(program, JUMP_IF_EQUAL, 1, 0, IpFamily.IPV4.bits());
+        instruction(program, JUMP_IF_EQUAL, 0, 1, IpFamily.IPV6.bits());
         // Keeps no bytes, or all.
-        program.putShort((short) 0x06).putShort((short) 0).putInt(0);
-        program.putShort((short) 0x06).putShort((short) 0).putInt(-1);
+        instruction(program, RETURN, 0, 0, 0);
+        instruction(program, RETURN, 0, 0, -1);
         return program.array();
+    }
+
+    private static void instruction(ByteBuffer program, int code, int skipIfTrue, int skipIfFalse, int operand) {
+        program.putShort((short) code)
+                .put((byte) skipIfTrue)
+                .put((byte) skipIfFalse)
+                .putInt(operand);
     }
 
     @Override

@@ -22,6 +22,12 @@ class KernelChangesTest {
     }
 
     @Test
+    void aNewAddressIsReportedButNotTheRenewalOfAVirtualIp() {
+        assertThat(inNamespace("addresses").lines())
+                .contains("192.0.2.100/32 new true, renewed false", "2001:db8::100/128 new true, renewed false");
+    }
+
+    @Test
     void theLegacyTableChangesWithItsRulesButNotWithTheirCounters() {
         assertThat(inNamespace("legacy").lines())
                 .contains(
@@ -52,6 +58,8 @@ class KernelChangesTest {
     public static void main(String[] args) throws InterruptedException {
         if (args[0].equals("events")) {
             removeParts();
+        } else if (args[0].equals("addresses")) {
+            renewAddresses();
         } else if (args[0].equals("counter")) {
             countRules();
         } else {
@@ -99,6 +107,32 @@ class KernelChangesTest {
                         removal.split(" ")[0] + " " + calls.tryAcquire(DEADLINE.toSeconds(), TimeUnit.SECONDS));
             }
         }
+    }
+
+    private static void renewAddresses() throws InterruptedException {
+        run("ip link add one type veth peer name two");
+        run("ip link set one addrgenmode none up");
+        run("ip link set two addrgenmode none up");
+        var calls = new Semaphore(0);
+        try (var events = new NetworkEvents("network-events", calls::release)) {
+            events.start();
+            calls.acquire();
+            for (String address : new String[] {"192.0.2.100/32", "2001:db8::100/128"}) {
+                String lend = "ip address replace %s dev one valid_lft 100 preferred_lft %s"
+                        .formatted(address, address.contains(":") ? "0 nodad" : "100");
+                run(lend);
+                boolean isNew = calls.tryAcquire(DEADLINE.toSeconds(), TimeUnit.SECONDS);
+                while (isCalledSoon(calls)) {
+                    // One change can cause several notifications.
+                }
+                run(lend);
+                System.out.printf("%s new %s, renewed %s%n", address, isNew, isCalledSoon(calls));
+            }
+        }
+    }
+
+    private static boolean isCalledSoon(Semaphore calls) throws InterruptedException {
+        return calls.tryAcquire(3, TimeUnit.SECONDS);
     }
 
     private static void changeLegacyTable(IpFamily family) {
