@@ -27,6 +27,7 @@ type bench struct {
 	hosts    [][]string // the pids by host, servers first
 	hook     string
 	restart  string
+	startup  time.Duration // time from the start of the cluster until it was ready
 	duration time.Duration // duration of each timed load
 	failed   bool
 }
@@ -45,7 +46,9 @@ type outcome struct {
 func (b *bench) runCase(loads func(*bench) error) error {
 	err := b.awaitSchedulable(realNodes, 1)
 	if err == nil {
-		b.settle()
+		if b.labels.Case != fromStart {
+			b.settle()
+		}
 		err = loads(b)
 	}
 	if err != nil {

@@ -3,12 +3,14 @@ package main
 import "fmt"
 
 const (
+	fromStart  = "start"
 	smallScale = "scale-35"
 	largeScale = "scale-350"
 )
 
 // cases holds the sequences of loads. Each sequence needs a fresh cluster with a real node.
 var cases = map[string]func(*bench) error{
+	fromStart:     startCase,
 	"api":         apiCase,
 	"deploy":      deployCase,
 	"deploy60":    deploy60Case,
@@ -18,6 +20,19 @@ var cases = map[string]func(*bench) error{
 	"idle":        idleCase,
 	"pods":        realPodsCase,
 	"rest":        restCase,
+}
+
+// startCase loads a server from the moment it is Ready.
+func startCase(b *bench) error {
+	configMaps, pods, watchers := b.scaled(1_000), b.scaled(3_000), b.scaled(500)
+	b.emit(load{name: "ready", title: "until the node is Ready"}, result{Value: b.startup.Seconds(), Unit: "s"})
+	b.createConfigMaps(load{name: "configmaps", title: fmt.Sprintf("create %d ConfigMaps, 16 clients", configMaps)}, 16, configMaps)
+	b.patchConfigMaps(load{name: "patch-64", title: "patch, 64 clients"}, 64, configMaps)
+	b.createPods(load{name: "create-pods", title: fmt.Sprintf("create %d pods, 64 clients", pods)}, 64, pods)
+	if err := b.fanOut(load{name: "watchers", title: fmt.Sprintf("events to %d watchers", watchers)}, watchers); err != nil {
+		return err
+	}
+	return deploy60Case(b)
 }
 
 func apiCase(b *bench) error {

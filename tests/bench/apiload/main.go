@@ -36,6 +36,7 @@ func run(arguments []string) error {
 	pids := flags.String("pids", "", "processes whose CPU time and RSS are measured: a line for each host, separated by spaces")
 	hook := flags.String("hook", "", "program to call around each load with before|after, the load's name and the pids")
 	restart := flags.String("restart", "", "program that stops or starts the server, given stop|start and the cluster; start prints the pids")
+	startup := flags.Duration("startup", 0, "time from the start of the cluster until it was ready")
 	var labels runLabels
 	flags.StringVar(&labels.Cluster, "cluster", kvorum, "upstream, kvorum or previous")
 	flags.StringVar(&labels.Version, "version", "", "description of the cluster for the report")
@@ -63,7 +64,7 @@ func run(arguments []string) error {
 	if err != nil {
 		return err
 	}
-	b := &bench{api: api, labels: labels, pids: strings.Fields(*pids), hook: *hook, restart: *restart}
+	b := &bench{api: api, labels: labels, pids: strings.Fields(*pids), hook: *hook, restart: *restart, startup: *startup}
 	for _, line := range strings.Split(*pids, "\n") {
 		b.hosts = append(b.hosts, strings.Fields(line))
 	}
