@@ -451,7 +451,7 @@ final class Server implements AutoCloseable {
         serving.snapshots().start();
         serving.backups().all().forEach(component -> started(component).start());
         if (config.roles().servesApi()) {
-            new AddonStartup(config, certificates, parts, clock).startManifests(serving);
+            new AddonStartup(config, certificates, parts, clock).startManifests(serving, monitor);
         }
         serving.site().follow(kubelet);
     }

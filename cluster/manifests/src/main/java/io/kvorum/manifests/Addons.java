@@ -3,6 +3,8 @@ package io.kvorum.manifests;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.kvorum.client.event.EventRecorder;
+import io.kvorum.model.health.NodeProblem;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.ServerComponent;
 import java.io.IOException;
@@ -56,6 +58,17 @@ public final class Addons implements ServerComponent {
     @Override
     public void start() {
         manifests.start();
+    }
+
+    /** Omits the reason, because it may quote a Secret, and problems leave the site in notifications. */
+    public List<NodeProblem> problems() {
+        List<Path> files = manifests.failedFiles();
+        String others = files.size() > 1 ? " and %d more".formatted(files.size() - 1) : "";
+        return files.stream()
+                .limit(1)
+                .map(file -> new NodeProblem(
+                        ProblemKind.MANIFEST_FAILED, "the manifest %s%s cannot be applied".formatted(file, others)))
+                .toList();
     }
 
     @Override

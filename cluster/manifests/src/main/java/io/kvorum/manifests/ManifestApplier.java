@@ -142,6 +142,10 @@ final class ManifestApplier {
         }
     }
 
+    boolean hasFailed(Path file) {
+        return failures.containsKey(file);
+    }
+
     /** Reports that the file could not be applied, unless the same failure was reported last. */
     void reject(Path file, String name, @Nullable Addon addon, String reason) {
         boolean isNew = !reason.equals(failures.put(file, reason));

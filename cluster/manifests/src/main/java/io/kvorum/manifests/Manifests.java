@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,8 @@ final class Manifests implements AutoCloseable {
     private final BackgroundTask task;
     /** The checksum of each file when it was last fully reconciled. */
     private final Map<Path, String> settled = new HashMap<>();
+
+    private volatile List<Path> failedFiles = List.of();
 
     private boolean isDisabledGone;
     /** The number of consecutive runs that left work for a retry. */
@@ -68,6 +71,11 @@ final class Manifests implements AutoCloseable {
         task.start();
     }
 
+    /** Returns the files that the last run failed to apply. Thread-safe. */
+    List<Path> failedFiles() {
+        return failedFiles;
+    }
+
     /** @return false if a retry is needed */
     private boolean reconcileAll() throws IOException {
         directory.make();
@@ -77,12 +85,16 @@ final class Manifests implements AutoCloseable {
         Map<String, Addon> known = addons.all();
         boolean isAllDone = removeDisabled(known);
         List<Path> files = directory.files();
+        List<Path> incomplete = new ArrayList<>();
         for (Map.Entry<Path, String> file : directory.addons(files, known).entrySet()) {
-            isAllDone &= task.isClosed() || reconcile(file.getKey(), file.getValue(), known);
+            if (!task.isClosed() && !reconcile(file.getKey(), file.getValue(), known)) {
+                incomplete.add(file.getKey());
+            }
             task.progressed();
         }
         settled.keySet().retainAll(files);
-        return isAllDone;
+        failedFiles = incomplete.stream().filter(application::hasFailed).toList();
+        return isAllDone && incomplete.isEmpty();
     }
 
     /** Deletes the objects of files named by {@code --disable}. The files remain. */

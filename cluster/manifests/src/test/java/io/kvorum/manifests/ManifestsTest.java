@@ -167,6 +167,25 @@ class ManifestsTest {
     }
 
     @Test
+    void aFileCountsAsFailedUntilItIsRevertedOrDeleted() throws IOException {
+        write("a.yaml", settings("a", "1"));
+        start();
+        await(() -> told.contains("applied a"));
+        Manifests server = servers.getFirst();
+        assertThat(server.failedFiles()).isEmpty();
+
+        write("a.yaml", "not: [closed\n");
+        write("b.yaml", "not: [closed\n");
+        await(() -> server.failedFiles().size() == 2);
+
+        write("a.yaml", settings("a", "1"));
+        await(() -> server.failedFiles().equals(List.of(directory().resolve("b.yaml"))));
+
+        Files.delete(directory().resolve("b.yaml"));
+        await(() -> server.failedFiles().isEmpty());
+    }
+
+    @Test
     void onlyObjectsRemovedFromAFileArePruned() throws IOException {
         write("shop.yaml", settings("a", "1") + "---\n" + settings("b", "1"));
         write("other.yaml", settings("c", "1"));

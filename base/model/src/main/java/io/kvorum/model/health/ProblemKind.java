@@ -169,6 +169,13 @@ public enum ProblemKind {
             "workloads",
             "Correct the HelmChartConfig traefik in kube-system.",
             "kubectl describe helmchartconfig -n kube-system traefik"),
+    MANIFEST_FAILED(
+            "ManifestFailed",
+            WARNING,
+            REPORTED,
+            "workloads",
+            "The server's log and the events of the file's Addon have the reason. Correct the file, or move it out of the directory.",
+            "kubectl describe addon -n kube-system"),
     POD_NETWORK_SETUP_FAILED(
             "PodNetworkSetupFailed",
             WARNING,

@@ -161,6 +161,19 @@ class NodeProblemsTest {
 
     @Tag("ha")
     @Test
+    void manifestThatCannotBeAppliedIsAProblem() {
+        String file = "/var/lib/rancher/k3s/server/manifests/shop.yaml";
+        sh("h1", "echo 'a: [' >" + file);
+        try {
+            awaitProblems("ManifestFailed/h1");
+            assertThat(k3s("h1", "status").out()).contains(file);
+        } finally {
+            sh("h1", "rm " + file);
+        }
+    }
+
+    @Tag("ha")
+    @Test
     void agentWhoseClockIsBehindReportsIt() {
         var clocks = new ServerClocks(LAB);
         CLUSTER.stop("h2");
