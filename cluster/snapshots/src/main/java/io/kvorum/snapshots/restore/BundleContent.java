@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,13 +27,16 @@ import tools.jackson.databind.node.ObjectNode;
  * The encrypted part of a bundle: the cluster's token, and a server's configuration and manifests. Immutable; {@code toString} hides
  * them.
  *
- * @param files the contents by name: {@code config/...} and {@code manifests/...}
+ * @param files the contents by name: {@code config/...}, {@code manifests/...}, and {@code referenced/PATH} for a file that the
+ *     configuration names
  */
 public record BundleContent(String token, SortedMap<String, String> files) {
+    static final int MAX_FILES = 1000;
     private static final long MAX_BYTES = 16L << 20;
-    private static final int MAX_FILES = 1000;
+    private static final String REFERENCED = "referenced";
     private static final String SITE_SETTINGS = "config/site-settings";
-    private static final Pattern NAME = Pattern.compile("(config|manifests)(/[A-Za-z0-9_][A-Za-z0-9._ @+-]*)+");
+    private static final Pattern NAME =
+            Pattern.compile("(config|manifests)(/[A-Za-z0-9_][A-Za-z0-9._ @+-]*)+|referenced/.+");
     /** The host-specific settings. */
     private static final Set<String> OF_ONE_MACHINE =
             Set.of("server", "node-ip", "node-external-ip", "advertise-address", "bind-address", "cluster-init");
@@ -63,6 +69,8 @@ public record BundleContent(String token, SortedMap<String, String> files) {
             files.put(SITE_SETTINGS, Files.readString(directories.place(SITE_SETTINGS)));
         }
         add("config/config.yaml.d", directories.config().resolve("config.yaml.d"), files);
+        ReferencedFiles.of(configuration(files), ReferencedFiles::fromDisk)
+                .forEach((file, text) -> files.put(REFERENCED + file, text));
         add("manifests", directories.manifests(), files);
         long bytes = files.values().stream().mapToLong(String::length).sum();
         if (bytes > MAX_BYTES || files.size() > MAX_FILES) {
@@ -71,6 +79,13 @@ public record BundleContent(String token, SortedMap<String, String> files) {
                             .formatted(files.size(), bytes >> 20));
         }
         return new BundleContent(token, files);
+    }
+
+    private static List<String> configuration(SortedMap<String, String> files) {
+        return files.entrySet().stream()
+                .filter(file -> file.getKey().startsWith("config/"))
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     private static void add(String prefix, Path directory, SortedMap<String, String> files) throws IOException {
@@ -127,9 +142,9 @@ public record BundleContent(String token, SortedMap<String, String> files) {
      */
     public void put(Directories directories, Set<String> omitted, boolean overwrites, Consumer<String> notes)
             throws IOException {
-        for (var entry : files.entrySet()) {
-            Path target = directories.place(entry.getKey());
-            String text = isConfiguration(entry.getKey()) ? forAnyMachine(entry.getValue(), omitted) : entry.getValue();
+        for (var entry : byTarget(directories, omitted).entrySet()) {
+            Path target = entry.getKey();
+            String text = entry.getValue();
             if (Files.exists(target) && Files.readString(target).equals(text)) {
                 continue;
             }
@@ -142,6 +157,18 @@ public record BundleContent(String token, SortedMap<String, String> files) {
                             ? "wrote " + target
                             : "%s already exists; wrote the bundle's version to %s".formatted(target, free));
         }
+    }
+
+    /** The referenced files come first, so that an interrupted restore leaves no configuration without them. */
+    private Map<Path, String> byTarget(Directories directories, Set<String> omitted) throws IOException {
+        Map<Path, String> targets = new LinkedHashMap<>(
+                ReferencedFiles.of(configuration(files), file -> Optional.ofNullable(files.get(REFERENCED + file))));
+        files.forEach((name, text) -> {
+            if (!name.startsWith(REFERENCED)) {
+                targets.put(directories.place(name), isConfiguration(name) ? forAnyMachine(text, omitted) : text);
+            }
+        });
+        return targets;
     }
 
     private static boolean isConfiguration(String name) {

@@ -44,6 +44,47 @@ class BundleContentTest {
     }
 
     @Test
+    void inputFilesThatTheConfigurationNamesAreRestored() throws IOException {
+        BundleContent.Directories from = directories("from");
+        Path host = directory.resolve("host");
+        write(from.config().resolve("config.yaml"), """
+                write-kubeconfig: HOST/kubeconfig
+                # agent-token-file: HOST/unused
+                kube-apiserver-arg:
+                  - 'admission-control-config-file=HOST/admission.yaml'
+                  - audit-log-path=HOST/audit.log
+                  - --encryption-provider-config=HOST/keys/encryption.yaml
+                  - audit-policy-file=HOST/absent.yaml
+                """.replace("HOST", host.toString()));
+        write(
+                from.config().resolve("registries.yaml"),
+                "configs: {a: {tls: {ca_file: \"%s/ca.pem\"}}}".formatted(host));
+        write(
+                host.resolve("admission.yaml"),
+                "plugins: [{name: EventRateLimit, path: %s/limits.yaml}]".formatted(host));
+        for (String name :
+                List.of("kubeconfig", "unused", "audit.log", "keys/encryption.yaml", "ca.pem", "limits.yaml")) {
+            write(host.resolve(name), name);
+        }
+        byte[] saved = BundleContent.of("t", from).toBytes();
+        Files.move(host, directory.resolve("lost"));
+
+        BundleContent.parse(saved).put(directories("to"), note -> {});
+
+        assertThat(host.toFile().list()).containsExactlyInAnyOrder("admission.yaml", "keys", "ca.pem", "limits.yaml");
+        assertThat(host.resolve("keys/encryption.yaml")).hasContent("keys/encryption.yaml");
+    }
+
+    @Test
+    void aFileThatTheConfigurationDoesNotNameIsNotWritten() throws IOException {
+        Path other = directory.resolve("other");
+
+        new BundleContent("t", new TreeMap<>(Map.of("referenced" + other, "x"))).put(directories("to"), note -> {});
+
+        assertThat(other).doesNotExist();
+    }
+
+    @Test
     void anExistingFileThatDiffersIsKept() throws IOException {
         BundleContent.Directories to = directories("to");
         write(to.config().resolve("registries.yaml"), "mine");
