@@ -9,9 +9,11 @@ import java.util.Optional;
  * Judges the status and the notifications by a client's outage: after 60 s the status is not healthy and names a host of the fault,
  * and a notification follows within 60 s more.
  *
+ * @param nodes the node names of the fault's hosts
  * @param repaired the end of the fault
  */
-record FalseGreenRule(Fault fault, Instant repaired, List<HealthObserver.Sample> samples, Receiver receiver) {
+record FalseGreenRule(
+        Fault fault, List<String> nodes, Instant repaired, List<HealthObserver.Sample> samples, Receiver receiver) {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     /** An outage ends with the response to a request that was sent this much earlier at most. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(4);
@@ -39,7 +41,7 @@ record FalseGreenRule(Fault fault, Instant repaired, List<HealthObserver.Sample>
     }
 
     private boolean namesAHost(HealthObserver.Sample sample) {
-        return fault.hosts().stream().anyMatch(sample.problems()::contains);
+        return nodes.stream().anyMatch(sample.problems()::contains);
     }
 
     /** Without a running server, only a missing heartbeat can report the outage. */

@@ -9,6 +9,19 @@ import java.util.Random;
 /** One step of the soak test. The offset is for {@link Kind#CLOCK_JUMP}, and for hosts that boot before the router. */
 record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffset) {
     enum Kind {
+        /** No fault, so any problem is a false alarm. */
+        IDLE(1, false),
+        /** All clocks advance by weeks, and stay there. */
+        DATE_JUMP(3, false),
+        RESTORE_DRILL(1, false),
+        SITE_SETTING(3, true),
+        UPGRADE(3, true),
+        /** The release does not start on one host. */
+        FAILED_UPGRADE(3, true),
+        /** The release starts, and breaks the pod network. */
+        HARMFUL_UPGRADE(3, true),
+        /** A host loses power during an upgrade. */
+        INTERRUPTED_UPGRADE(3, true),
         POWER_ONE(1, true),
         POWER_TWO(2, true),
         POWER_ALL(3, true),
@@ -30,7 +43,7 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
         CLONE(1, false),
         /** A spare host creates another cluster with the same virtual IP while it is disconnected from the site. */
         SECOND_CLUSTER(1, false),
-        /** A server is installed again with its name and its volumes, and without its Node being deleted. */
+        /** A server is installed again with its name and its volumes, and without its Node being deleted. In the {@link YearSite}, a blank host replaces it. */
         REINSTALL(1, true),
         /** All hosts lose power, and boot before the DHCP server. */
         LATE_DHCP(3, true),
@@ -72,11 +85,27 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
             return this == CLONE || this == SECOND_CLUSTER || this == REINSTALL;
         }
 
-        /** Hosts with DHCP have no loop disks. */
+        /** Returns true for the steps that only the {@link YearSite} has. */
+        boolean needsInstallation() {
+            return compareTo(POWER_ONE) < 0;
+        }
+
+        /** Returns true for the steps during which no request may fail. */
+        boolean isHarmless() {
+            return compareTo(FAILED_UPGRADE) <= 0;
+        }
+
+        /** Returns true for the steps that must not cause a notification. */
+        boolean isRoutine() {
+            return compareTo(UPGRADE) <= 0;
+        }
+
+        /** Hosts with DHCP have no loop disks, except in the {@link YearSite}. */
         boolean isPossible(boolean hasDhcp) {
-            return hasDhcp
-                    ? this != FULL_DISK && this != FILLING_DISK && !isOperatorAction()
-                    : compareTo(LATE_DHCP) < 0 || compareTo(DOCKER) > 0;
+            return !needsInstallation()
+                    && (hasDhcp
+                            ? this != FULL_DISK && this != FILLING_DISK && !isOperatorAction()
+                            : compareTo(LATE_DHCP) < 0 || compareTo(DOCKER) > 0);
         }
     }
 
@@ -92,10 +121,12 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
             List<String> hosts = shuffled(kind.stopsServers ? stoppable : Site.HOSTS, random);
             if (hosts.size() >= kind.hostCount) {
                 int seconds = switch (kind) {
-                    case POWER_ALL, LATE_DHCP, NEW_LEASES -> SECONDS.getLast();
+                    case IDLE, POWER_ALL, LATE_DHCP, NEW_LEASES -> SECONDS.getLast();
                     // Without the switch, no notification of a longer outage could leave the site.
                     case SWITCH_OFF, FINAL_REJECT -> 45;
                     case NEW_LEASE, UDP_REBOOT, DOCKER, CLONE, SECOND_CLUSTER, REINSTALL -> SECONDS.getFirst();
+                    case RESTORE_DRILL, SITE_SETTING, UPGRADE, FAILED_UPGRADE, HARMFUL_UPGRADE -> SECONDS.getFirst();
+                    case INTERRUPTED_UPGRADE -> random.nextInt(1, 90);
                     default ->
                         kind.isSilent()
                                 ? SECONDS.getLast()

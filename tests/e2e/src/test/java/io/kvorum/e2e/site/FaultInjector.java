@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Applies faults to a site whose hosts have loop disks or DHCP. */
-record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clocks) {
+record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clocks) implements FaultSource {
     /** Debian's nftables.service flushes all rules. */
     private static final String RELOAD = """
             if systemctl -q is-active firewalld; then firewall-cmd --reload
@@ -18,13 +18,14 @@ record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clock
             else systemctl restart nftables; fi
             """;
 
-    void begin(Fault fault) {
+    @Override
+    public void begin(Fault fault) {
         String host = fault.hosts().getFirst();
         switch (fault.kind()) {
             case POWER_ONE, POWER_TWO, POWER_ALL -> site.powerOff(fault.hosts());
             case RESTART -> site.cluster().stop(host);
-            case KILL -> site.run(host, "kill -KILL $(cat /run/lab/kvorum.pid)");
-            case HANG -> site.run(host, "kill -STOP $(cat /run/lab/kvorum.pid)");
+            case KILL -> signal(host, "KILL");
+            case HANG -> signal(host, "STOP");
             case DISCONNECT -> lab.cut(host);
             case PARTITION -> lab.cut(host, Site.others(host).toArray(String[]::new));
             case PARTIAL_PARTITION -> lab.cut(host, fault.hosts().getLast());
@@ -49,10 +50,12 @@ record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clock
             case REINSTALL -> site.powerOff(fault.hosts());
             // They act at the end, after which pods may have other addresses.
             case NEW_LEASE, UDP_REBOOT, DOCKER -> {}
+            default -> throw new IllegalArgumentException("needs installed hosts: " + fault);
         }
     }
 
-    void end(Fault fault) {
+    @Override
+    public void end(Fault fault) {
         String host = fault.hosts().getFirst();
         switch (fault.kind()) {
             case POWER_ONE, POWER_TWO, POWER_ALL -> site.powerOn(fault.hosts());
@@ -60,10 +63,10 @@ record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clock
                 Await.until(
                         "the exit of the server",
                         Site.LIMIT,
-                        () -> !site.cluster().isRunning(host));
+                        () -> site.cluster().isService(host) || !site.cluster().isRunning(host));
                 site.cluster().startAgain(host);
             }
-            case HANG -> site.run(host, "kill -CONT $(cat /run/lab/kvorum.pid)");
+            case HANG -> signal(host, "CONT");
             case DISCONNECT, PARTITION, PARTIAL_PARTITION -> lab.heal(host);
             case FULL_DISK, FILLING_DISK -> disk(host).free();
             case FINAL_REJECT, INPUT_DROP, WRONG_MTU, NO_NFT_EXPRESSIONS ->
@@ -87,12 +90,17 @@ record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clock
             case CLONE, SECOND_CLUSTER -> site.cluster().reinstall(OperatorActions.SPARE);
             case REINSTALL -> site.reinstall(host);
             case FIREWALL_RELOAD -> {}
+            default -> throw new IllegalArgumentException("needs installed hosts: " + fault);
         }
+    }
+
+    private void signal(String host, String name) {
+        site.run(host, "kill -%s %s".formatted(name, site.cluster().pid(host)));
     }
 
     private void rebootUnderDatagrams(String host) {
         try (var device = new UdpDevice(lab, host)) {
-            site.cluster().apply(host, device.manifest());
+            site.cluster().apply(host, device.manifest(site.cluster().nodeName(host)));
             device.awaitDatagrams();
             site.powerOff(List.of(host));
             site.powerOn(List.of(host));

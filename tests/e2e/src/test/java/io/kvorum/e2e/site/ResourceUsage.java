@@ -18,13 +18,14 @@ final class ResourceUsage {
     private final Map<String, List<Sample>> samplesByProcess = new TreeMap<>();
 
     void sample(Site site, String host) {
-        List<String> fields = site.run(host, """
-                cd /proc/$(cat /run/lab/kvorum.pid)
+        List<String> fields =
+                site.run(host, """
+                cd /proc/%s
                 awk '{ print $22 }' stat
                 awk '/^RssAnon:/ { print int($2 / 1024) }' status
                 ls task | wc -l
                 ls fd | wc -l
-                """).lines().toList();
+                """.formatted(site.cluster().pid(host))).lines().toList();
         String process = "the server on %s (start tick %s)".formatted(host, fields.getFirst());
         var sample =
                 new Sample(Long.parseLong(fields.get(1)), Long.parseLong(fields.get(2)), Long.parseLong(fields.get(3)));

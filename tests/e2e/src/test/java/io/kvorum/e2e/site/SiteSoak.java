@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.e2e.fixture.Await;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.NetworkShape;
+import io.kvorum.e2e.fixture.SystemdHosts;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -29,7 +31,9 @@ class SiteSoak {
     private static final long SEED = Long.getLong("site.seed", new Random().nextInt(Integer.MAX_VALUE));
     private static final Pattern ONLY = Pattern.compile(System.getProperty("site.only", ""), Pattern.CASE_INSENSITIVE);
     private static final boolean HAS_DHCP = Boolean.getBoolean("site.dhcp");
+    private static final boolean IS_YEAR = Boolean.getBoolean("site.year");
     private static final boolean IS_HARDENED = !HAS_DHCP
+            && !IS_YEAR
             && (Boolean.getBoolean("site.hardened") || (Boolean.getBoolean("site.alternate") && SEED % 2 == 1));
     private static final boolean IS_QUIET = Boolean.getBoolean("site.quiet");
     private static final boolean IS_BUSY = Boolean.getBoolean("site.busy");
@@ -37,12 +41,13 @@ class SiteSoak {
     private static final Duration NOTIFICATION_LIMIT = Duration.ofMinutes(2);
     private static final Duration STABLE = Duration.ofSeconds(10);
 
+    private static final SystemdHosts INSTALLED_HOSTS = new SystemdHosts("year", "10.182.3", 4)
+            .withDhcp(SiteNetwork.CLIENTS)
+            .withLoopDisks();
+    private static final Lab lab = IS_YEAR ? INSTALLED_HOSTS.lab() : newLab();
+
     @RegisterExtension
-    private final Lab lab = HAS_DHCP
-            ? new Lab("dsoak", "10.182.2", 3).withDhcp(SiteNetwork.CLIENTS)
-            : (IS_HARDENED ? new Lab("hard", "10.182.1", 3) : new Lab("soak", "10.182.0", 4))
-                    .withLoopDisks()
-                    .withNetwork(IS_HARDENED ? NetworkShape.DUAL_WIREGUARD : NetworkShape.IPV4);
+    private static final Extension hosts = IS_YEAR ? INSTALLED_HOSTS : lab;
 
     private final Site site = new Site(lab);
     private final HardenedSite hardened = new HardenedSite(lab, site);
@@ -52,41 +57,32 @@ class SiteSoak {
     private int faults;
     private int longOutages;
 
+    private static Lab newLab() {
+        return HAS_DHCP
+                ? new Lab("dsoak", "10.182.2", 3).withDhcp(SiteNetwork.CLIENTS)
+                : (IS_HARDENED ? new Lab("hard", "10.182.1", 3) : new Lab("soak", "10.182.0", 4))
+                        .withLoopDisks()
+                        .withNetwork(IS_HARDENED ? NetworkShape.DUAL_WIREGUARD : NetworkShape.IPV4);
+    }
+
     @Test
     void applicationRecoversOutagesAreNotifiedAndUsageDoesNotGrow() throws IOException {
         System.out.printf(
                 "./dev soak --minutes %d --seed %d%s%n",
-                LENGTH.toMinutes(), SEED, HAS_DHCP ? " --dhcp" : IS_HARDENED ? " --hardened" : "");
+                LENGTH.toMinutes(),
+                SEED,
+                IS_YEAR ? " --year" : HAS_DHCP ? " --dhcp" : IS_HARDENED ? " --hardened" : "");
         assertThat(Fault.Kind.values()).as("the kinds that --only selects from").anyMatch(SiteSoak::isSelected);
         try (var receiver = new Receiver(lab)) {
-            var network = new SiteNetwork(lab, site);
-            var injector = new FaultInjector(lab, site, network, ServerClocks.install(lab, site.cluster()));
-            site.cluster().addFlag(receiver.flag());
-            // By default, a node rejects pods for five minutes after its disk was full.
-            site.cluster().addFlag("--kubelet-arg=eviction-pressure-transition-period=10s");
-            if (IS_HARDENED) {
-                hardened.start();
-            } else if (HAS_DHCP) {
-                network.equipHosts();
-                site.startServers();
-                network.enableFirewall("h1", "ufw");
-                network.enableFirewall("h3", "firewalld");
+            if (IS_YEAR) {
+                runYear(receiver);
             } else {
-                site.startServers();
-            }
-            site.deploy();
-            site.awaitComplete();
-            // The fixture does not sync the image archives that it copies.
-            Site.HOSTS.forEach(host -> site.run(host, "sync -f /var/lib/rancher"));
-            if (IS_QUIET) {
-                expectNoAlarm(receiver);
-            } else {
-                forEachFault(fault -> apply(fault, injector, receiver));
+                run(receiver);
             }
         }
         usage.growth().forEach(this::report);
         if (!IS_QUIET && !usage.hasEnoughSamples()) {
-            Consumer<String> output = LENGTH.toHours() > 0 ? this::report : System.out::println;
+            Consumer<String> output = LENGTH.toHours() > 0 && !IS_YEAR ? this::report : System.out::println;
             output.accept("no server ran long enough to check the growth of its resource usage");
         }
         System.out.printf(
@@ -95,6 +91,75 @@ class SiteSoak {
         assertThat(violations).as("violations with seed %d", SEED).isEmpty();
         if (IS_HARDENED) {
             hardened.checkBackups();
+        }
+    }
+
+    private void run(Receiver receiver) {
+        var network = new SiteNetwork(lab, site);
+        var injector = new FaultInjector(lab, site, network, ServerClocks.install(lab, site.cluster()));
+        site.cluster().addFlag(receiver.flag());
+        // By default, a node rejects pods for five minutes after its disk was full.
+        site.cluster().addFlag("--kubelet-arg=eviction-pressure-transition-period=10s");
+        if (IS_HARDENED) {
+            hardened.start();
+        } else if (HAS_DHCP) {
+            network.equipHosts();
+            site.startServers();
+            network.enableFirewall("h1", "ufw");
+            network.enableFirewall("h3", "firewalld");
+        } else {
+            site.startServers();
+        }
+        site.deploy();
+        site.awaitComplete();
+        // The fixture does not sync the image archives that it copies.
+        Site.HOSTS.forEach(host -> site.run(host, "sync -f /var/lib/rancher"));
+        if (IS_QUIET) {
+            expectNoAlarm(receiver);
+        } else {
+            forEachFault(fault -> apply(fault, injector, receiver));
+        }
+    }
+
+    private void runYear(Receiver receiver) throws IOException {
+        try (var year = new YearSite(INSTALLED_HOSTS, site, receiver)) {
+            year.start();
+            awaitHealthy();
+            if (IS_QUIET) {
+                expectNoAlarm(receiver);
+            } else {
+                applyFaultsAndJumps(year, receiver);
+            }
+            check("the last backup", year::checkLastBackup);
+        }
+    }
+
+    /** Spreads the jumps of the date over the test's length. */
+    private void applyFaultsAndJumps(YearSite year, Receiver receiver) {
+        Instant start = clock.instant();
+        Consumer<Fault> step = fault -> {
+            apply(fault, year, receiver);
+            check(fault.toString(), year::checkRecords);
+        };
+        var jump = new Fault(Fault.Kind.DATE_JUMP, Site.HOSTS, Duration.ofSeconds(45), Duration.ZERO);
+        forEachFault(fault -> {
+            Instant due = start.plus(LENGTH.dividedBy(YearSite.JUMPS).multipliedBy(year.jumps()));
+            if (isSelected(jump.kind())
+                    && year.jumps() < YearSite.JUMPS
+                    && clock.instant().isAfter(due)) {
+                step.accept(jump);
+            }
+            if (fault.kind() != jump.kind()) {
+                step.accept(fault);
+            }
+        });
+    }
+
+    private void check(String subject, Runnable assertions) {
+        try {
+            assertions.run();
+        } catch (AssertionError | RuntimeException e) {
+            report(subject + ": " + e);
         }
     }
 
@@ -136,7 +201,7 @@ class SiteSoak {
     }
 
     private static boolean isSelected(Fault.Kind kind) {
-        return kind.isPossible(HAS_DHCP)
+        return (IS_YEAR || kind.isPossible(HAS_DHCP))
                 && !(IS_HARDENED && kind.isOperatorAction())
                 && ONLY.matcher(kind.name()).find();
     }
@@ -166,9 +231,11 @@ class SiteSoak {
         }
     }
 
-    private void apply(Fault fault, FaultInjector injector, Receiver receiver) {
+    private void apply(Fault fault, FaultSource injector, Receiver receiver) {
         Instant start = clock.instant();
         System.out.printf("== %s fault %d: %s; the virtual IP is on %s%n", start, ++faults, fault, site.holders());
+        List<String> nodes =
+                fault.hosts().stream().map(site.cluster()::nodeName).toList();
         try (var client = new Client(site.virtualIp(), Duration.ofSeconds(1), Duration.ofSeconds(3));
                 var observer = new HealthObserver(lab, site.pods("traefik"))) {
             Instant repaired;
@@ -182,12 +249,13 @@ class SiteSoak {
             awaitRecovery(client);
             checkContinuity(fault, client, start);
             checkStatus(
-                    new FalseGreenRule(fault, repaired, observer.samples(), receiver),
+                    new FalseGreenRule(fault, nodes, repaired, observer.samples(), receiver),
                     observer.insideOutages(repaired),
                     client,
                     start);
             awaitHealthy();
             checkNotifications(client, start, receiver);
+            checkFalseAlarms(fault, observer.samples(), start, receiver);
             if (fault.kind() == Fault.Kind.POWER_ALL) {
                 Await.until(
                         "the notification of the site's outage",
@@ -224,7 +292,7 @@ class SiteSoak {
     /** Stands in for systemd's {@code Restart=always}. */
     private void restartExitedServers() {
         for (String host : Site.HOSTS) {
-            if (!site.cluster().isRunning(host)) {
+            if (!site.cluster().isService(host) && !site.cluster().isRunning(host)) {
                 System.out.printf("   %s the server on %s has exited; starting it%n", clock.instant(), host);
                 site.cluster().startAgain(host);
             }
@@ -233,14 +301,29 @@ class SiteSoak {
 
     /** After a crash or a hang, lookups fail until the standby has started. After a longer fault, the node's pods leave their Services. */
     private void checkContinuity(Fault fault, Client client, Instant start) {
-        if (fault.kind().stopsOnlyTheProcess() && fault.length().compareTo(Duration.ofSeconds(30)) < 0) {
+        boolean isHarmless = fault.kind().isHarmless();
+        if (isHarmless
+                || (fault.kind().stopsOnlyTheProcess() && fault.length().compareTo(Duration.ofSeconds(30)) < 0)) {
             Stream.of(Target.values())
-                    .filter(target -> target != Target.DNS || fault.kind() == Fault.Kind.RESTART)
+                    .filter(target -> target != Target.DNS || isHarmless || fault.kind() == Fault.Kind.RESTART)
                     .flatMap(target -> client.outages(target, start).stream()
                             .map(outage -> "%s: %s failed at %s".formatted(fault, target, outage)))
                     .findFirst()
                     .ifPresent(this::report);
         }
+    }
+
+    /** The status may show a server that restarts, or a backup that has become overdue, but not for long enough to be notified. */
+    private void checkFalseAlarms(Fault fault, List<HealthObserver.Sample> samples, Instant start, Receiver receiver) {
+        boolean changesNothing = fault.kind() == Fault.Kind.IDLE || fault.kind() == Fault.Kind.RESTORE_DRILL;
+        Stream.concat(
+                        samples.stream().filter(sample -> changesNothing && !sample.isHealthy()),
+                        receiver.notifications().stream()
+                                .filter(each -> fault.kind().isRoutine()
+                                        && each.received().isAfter(start)
+                                        && !each.problems().isEmpty()))
+                .findFirst()
+                .ifPresent(alarm -> report("%s: false alarm: %s".formatted(fault, alarm)));
     }
 
     private void checkStatus(FalseGreenRule rule, List<Outage> inside, Client client, Instant start) {

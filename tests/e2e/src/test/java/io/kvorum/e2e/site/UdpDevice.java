@@ -55,8 +55,13 @@ public final class UdpDevice implements AutoCloseable {
 
     /** Returns the Services, and their pods on the node. */
     public String manifest() {
-        return RECEIVER.formatted(PORTS.getFirst(), host, "LoadBalancer", "port: " + PORTS.getFirst())
-                + RECEIVER.formatted(PORTS.getLast(), host, "NodePort", "port: 515, nodePort: " + PORTS.getLast());
+        return manifest(host);
+    }
+
+    /** The same, for a node whose name differs from its host's. */
+    String manifest(String node) {
+        return RECEIVER.formatted(PORTS.getFirst(), node, "LoadBalancer", "port: " + PORTS.getFirst())
+                + RECEIVER.formatted(PORTS.getLast(), node, "NodePort", "port: 515, nodePort: " + PORTS.getLast());
     }
 
     private void send() {

@@ -14,13 +14,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Serves releases on the lab network, and counts the downloads of their binaries. Thread-safe. */
-final class ReleaseServer implements AutoCloseable {
+public final class ReleaseServer implements AutoCloseable {
     private final Path directory;
     private final HttpServer server;
     private final List<String> downloads = new CopyOnWriteArrayList<>();
     private final AtomicInteger build = new AtomicInteger(9_000_000);
 
-    ReleaseServer(Lab lab, Path directory) throws IOException {
+    public ReleaseServer(Lab lab, Path directory) throws IOException {
         this.directory = directory;
         server = HttpServer.create(new InetSocketAddress(lab.testerAddress(), 0), 0, "/", exchange -> {
             try (exchange) {
@@ -57,7 +57,7 @@ final class ReleaseServer implements AutoCloseable {
      *
      * @param atStart shell commands that it runs before a server
      */
-    String publishVariant(String atStart) {
+    public String publishVariant(String atStart) {
         return publish("""
             printf '#!/bin/sh\\nhash=%s\\ndata=/var/lib/rancher/k3s/data\\n' "$hash"
             echo '[ -e $data/$hash/complete ] || { rm -rf $data/$hash $data/copy; cp -al $data/current/ $data/copy; mv $data/copy $data/$hash; }'
@@ -65,6 +65,17 @@ final class ReleaseServer implements AutoCloseable {
             echo 'export KVORUM_SELF=$(readlink -f "$0"); exec $data/$hash/bin/$(basename "$0" | sed "s/^[.].*/k3s/") "$@"'
             echo 'exit 1'
             """, atStart);
+    }
+
+    /** Publishes a release that does not start on the host with this node ID. */
+    public String publishFailingOn(String nodeId) {
+        return publishVariant("! grep -q %s /etc/rancher/node/id || exit 1".formatted(nodeId));
+    }
+
+    /** Publishes a release that drops all forwarded packets while it runs. */
+    public String publishWithoutPodNetwork() {
+        return publishVariant(
+                "(while [ -e /proc/$$ ]; do nft \"add table inet broken; flush table inet broken; add chain inet broken f { type filter hook forward priority -9; policy drop; }\"; sleep 1; done; nft delete table inet broken) &");
     }
 
     private String publish(String content, String argument) {
@@ -82,7 +93,7 @@ cd "$1"; sha256sum k3s >sha256sum-amd64.txt; echo "$1" >../../channels/latest
         return version;
     }
 
-    static String hashOf(String version) {
+    public static String hashOf(String version) {
         return version.substring(version.lastIndexOf('m') + 1);
     }
 

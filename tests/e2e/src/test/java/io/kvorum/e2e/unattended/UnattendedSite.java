@@ -22,8 +22,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Hosts from one image, with the same name and configuration. Not thread-safe. */
-final class UnattendedSite {
-    static final Duration LIMIT = Duration.ofMinutes(12);
+public final class UnattendedSite {
+    public static final String TOKEN = "6f1c0b7a94d25e38c7a1f04b9d62e85307ac1f4e9b82d635";
+    public static final Duration LIMIT = Duration.ofMinutes(12);
     static final Duration REPLACE_AFTER = Duration.ofSeconds(45);
 
     final SystemdHosts hosts;
@@ -33,53 +34,45 @@ final class UnattendedSite {
     /** The hosts that are servers of the site. */
     final List<String> servers = new ArrayList<>(List.of("h1", "h2", "h3"));
 
-    UnattendedSite(SystemdHosts hosts) {
+    public UnattendedSite(SystemdHosts hosts) {
         this.hosts = hosts;
         this.lab = hosts.lab();
         this.virtualIp = lab.subnet() + ".100";
     }
 
-    /** Installs the host as a depot does, and switches it off. */
-    void prepare(String host, ReleaseServer releases) throws IOException {
-        hosts.provideUnpacked(host);
+    /** Installs the host as a depot does, without starting the server. */
+    public void install(String host, ReleaseServer releases) {
         hosts.root(host, """
-            echo shop >/etc/hostname
-            mkdir -p /etc/rancher/k3s /mnt/usb
-            echo 'usb /mnt/usb tmpfs nofail' >>/etc/fstab
-            printf 'KVORUM_ROLLBACK_SECONDS=150\\nKVORUM_JVM_OPTIONS=%s\\n' >/etc/default/k3s
+            mkdir -p /etc/rancher/k3s
             cat >/etc/rancher/k3s/config.yaml <<END
-            token: 6f1c0b7a94d25e38c7a1f04b9d62e85307ac1f4e9b82d635
+            token: %s
             virtual-ip: %s
             bootstrap-expect: 3
             replace-server-after: %ds
             upgrade-health-period: 15s
             edge-failover: true
-            disable: [traefik]
             END
-            GITHUB_URL=%s INSTALL_K3S_SKIP_START=true sh %s/install.sh server
-            """.formatted(
-                        System.getenv().getOrDefault("KVORUM_JVM_OPTIONS", ""),
-                        virtualIp,
-                        REPLACE_AFTER.toSeconds(),
-                        releases.url(),
-                        hosts.releases()));
-        lab.powerOff(host);
+            """.formatted(TOKEN, virtualIp, REPLACE_AFTER.toSeconds()));
+        installWithoutConfiguration(host, releases);
     }
 
-    /** Makes a host that is no server of the site a blank one again. */
-    void erase(String host, ReleaseServer releases) {
-        if (!lab.isOn(host)) {
-            lab.powerOn(host);
-        }
-        attempt(
-                        host,
-                        "systemctl stop k3s; k3s-uninstall.sh; rm -rf /etc/rancher /var/lib/rancher/*; sed -i /usb/d /etc/fstab")
-                .expectSuccess();
+    public void installWithoutConfiguration(String host, ReleaseServer releases) {
         try {
-            prepare(host, releases);
+            hosts.provideUnpacked(host);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        hosts.root(host, """
+            echo shop >/etc/hostname
+            printf 'KVORUM_ROLLBACK_SECONDS=150\\nKVORUM_JVM_OPTIONS=%s\\n' >/etc/default/k3s
+            GITHUB_URL=%s INSTALL_K3S_SKIP_START=true sh %s/install.sh server
+            """.formatted(
+                        System.getenv().getOrDefault("KVORUM_JVM_OPTIONS", ""), releases.url(), hosts.releases()));
+    }
+
+    public void uninstall(String host) {
+        attempt(host, "systemctl stop k3s; k3s-uninstall.sh; rm -rf /etc/rancher /var/lib/rancher/*")
+                .expectSuccess();
     }
 
     String run(String command) {
@@ -91,7 +84,7 @@ final class UnattendedSite {
     }
 
     /** Waits until the output of a command, which may fail, contains the text. */
-    void await(String host, String command, String text) {
+    public void await(String host, String command, String text) {
         Await.until(
                 "\"%s\" from %s on %s".formatted(text, command, host),
                 LIMIT,
@@ -107,7 +100,7 @@ final class UnattendedSite {
     }
 
     /** Returns the hash of each server's installed binary, and that of its running release. */
-    Set<String> releases() {
+    public Set<String> releases() {
         return servers.stream().flatMap(host -> hosts.root(host, """
             sed -n '/^hash=/{s///p;q;}' /usr/local/bin/k3s
             tr '\\0' '\\n' </proc/$(systemctl show -p MainPID --value k3s)/environ | sed -n 's|^KVORUM_HOME=.*/||p'

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class UnattendedSiteTest {
     private static final long SEED = Long.getLong("unattended.seed", 1);
     private static final int POWER_CUTS = Integer.getInteger("unattended.cuts", 2);
-    private static final Duration SOAK = Duration.ofMinutes(Integer.getInteger("unattended.minutes", 0));
 
     /** Selects the steps that follow the formation. */
     private static final Pattern ONLY = Pattern.compile(System.getProperty("unattended.only", ""));
@@ -54,7 +53,13 @@ final class UnattendedSiteTest {
         releases = new ReleaseServer(site.lab, hosts.releases());
         receiver = new Receiver(site.lab);
         for (String host : List.of("h4", "h3", "h2", "h1")) {
-            site.prepare(host, releases);
+            site.install(host, releases);
+            hosts.root(host, """
+                echo 'disable: [traefik]' >>/etc/rancher/k3s/config.yaml
+                mkdir -p /mnt/usb
+                echo 'usb /mnt/usb tmpfs nofail' >>/etc/fstab
+                """);
+            site.lab.powerOff(host);
         }
     }
 
@@ -172,7 +177,7 @@ final class UnattendedSiteTest {
         String leader = site.run("k3s status -o json | sed -n 's/.*\"leader\" : \"shop-\\(.*\\)\".*/\\1/p'")
                 .strip();
         assertThat(leader).isNotEmpty();
-        String version = releases.publishVariant("! grep -q %s /etc/rancher/node/id || exit 1".formatted(leader));
+        String version = releases.publishFailingOn(leader);
 
         assertThat(site.failuresDuring(() -> expectRollback(version, "did not start")))
                 .isEmpty();
@@ -184,10 +189,7 @@ final class UnattendedSiteTest {
     @Test
     @Order(6)
     void aReleaseThatBreaksThePodNetworkIsReverted() {
-        expectRollback(
-                releases.publishVariant(
-                        "(while [ -e /proc/$$ ]; do nft \"add table inet broken; flush table inet broken; add chain inet broken f { type filter hook forward priority -9; policy drop; }\"; sleep 1; done; nft delete table inet broken) &"),
-                "got worse");
+        expectRollback(releases.publishWithoutPodNetwork(), "got worse");
     }
 
     private static void expectRollback(String version, String reason) {
@@ -317,52 +319,5 @@ final class UnattendedSiteTest {
                 .isEqualTo("sold\n");
         assertThat(site.run("kubectl get nodes")).doesNotContain(failed);
         site.awaitHealthy();
-    }
-
-    @Test
-    @Order(10)
-    void soakRepeatsTheActionsInRandomOrder() {
-        assumeTrue(SOAK.isPositive(), "set unattended.minutes");
-        List<Runnable> actions = new ArrayList<>(List.of(
-                () -> assertThat(site.failuresDuring(
-                                () -> site.run("k3s site set backup-retention=" + random.nextInt(2, 1000))))
-                        .isEmpty(),
-                UnattendedSiteTest::upgrade,
-                this::aReleaseThatDoesNotStartOnOneHostIsRevertedEverywhere,
-                this::aReleaseThatBreaksThePodNetworkIsReverted,
-                UnattendedSiteTest::cutPowerDuringAnUpgrade,
-                UnattendedSiteTest::replaceThirdServer));
-        long end = System.nanoTime() + SOAK.toNanos();
-        for (int done = 0; System.nanoTime() - end < 0; done++) {
-            if (done % actions.size() == 0) {
-                Collections.shuffle(actions, random);
-            }
-            site.run("kubectl create configmap soak-" + done);
-            actions.get(done % actions.size()).run();
-            site.awaitHealthy();
-            assertThat(site.run("kubectl get configmaps -o name").lines().filter(name -> name.contains("/soak-")))
-                    .hasSize(done + 1);
-        }
-    }
-
-    private static void upgrade() {
-        String version = releases.publishVariant("");
-        assertThat(site.failuresDuring(() -> site.run("k3s upgrade --version " + version)))
-                .isEmpty();
-        assertThat(site.releases()).containsExactly(ReleaseServer.hashOf(version));
-    }
-
-    /** The spare host has the depot's release, which is older than the site's. */
-    private static void replaceThirdServer() {
-        String failed = site.servers.get(2);
-        String spare = failed.equals("h3") ? "h4" : "h3";
-        String node = site.nodeOf(failed);
-        site.erase(spare, releases);
-        site.lab.powerOff(failed);
-        site.lab.powerOn(spare);
-        site.servers.set(2, spare);
-        site.await("h1", "kubectl get node " + node + " 2>&1", "NotFound");
-        site.awaitHealthy();
-        upgrade();
     }
 }

@@ -1,0 +1,8 @@
+package io.kvorum.e2e.site;
+
+/** Applies and repairs the faults of the soak test. */
+interface FaultSource {
+    void begin(Fault fault);
+
+    void end(Fault fault);
+}
