@@ -49,7 +49,7 @@ record Witness(ServerConfig config, ShutdownStack parts, TaskRegistry tasks, Nod
         List<ServerComponent> components =
                 List.of(membership, certificateManager, DoctorStartup.create(config, membership, clock));
         List<Route> routes =
-                new ArrayList<>(status(store, certificates, membership).routes(clock));
+                new ArrayList<>(status(store, certificates, membership).routes(certificates, clock));
         components.forEach(component ->
                 routes.addAll(parts.started(component.name(), component).routes()));
         listen.accept(

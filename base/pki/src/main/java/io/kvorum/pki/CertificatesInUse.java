@@ -92,6 +92,12 @@ final class CertificatesInUse {
         return manager;
     }
 
+    synchronized boolean contains(Path certificateFile) {
+        Path wanted = certificateFile.toAbsolutePath().normalize();
+        return kept.keySet().stream()
+                .anyMatch(file -> file.toAbsolutePath().normalize().equals(wanted));
+    }
+
     synchronized List<Path> renewDue() {
         List<Path> renewed = new ArrayList<>();
         Queue<Kept> remaining = new ArrayDeque<>(kept.values());

@@ -10,6 +10,7 @@ import java.security.KeyPairGenerator;
 import java.security.NoSuchAlgorithmException;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -228,6 +229,17 @@ public final class ServerCertificates {
     /** Returns a key manager that presents an identity issued by this object, and its replacement after each renewal. */
     public ReloadableKeyManager live(Identity identity) {
         return leaves.live(identity);
+    }
+
+    /**
+     * Returns the certificates in the files that this process uses. Nothing renews other files, such as those of a component that is
+     * disabled or has not started yet, or those that K3s has left.
+     */
+    public List<CertificateReport.Line> inUse(Path dataDirectory, Instant now) {
+        return new CertificateReport(dataDirectory)
+                .lines(List.of(), now).stream()
+                        .filter(line -> leaves.contains(line.directory().resolve(line.file())))
+                        .toList();
     }
 
     /** Reissues all certificates in use that are missing or expire soon, and returns their files. */

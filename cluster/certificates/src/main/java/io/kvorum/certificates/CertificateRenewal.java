@@ -1,7 +1,6 @@
 package io.kvorum.certificates;
 
 import io.kvorum.model.task.BackgroundTask;
-import io.kvorum.pki.CertificateReport;
 import io.kvorum.pki.CertificateReport.Line;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerCertificates;
@@ -27,7 +26,7 @@ public final class CertificateRenewal implements AutoCloseable {
     private static final Duration EVERY = Duration.ofSeconds(30);
 
     private final ServerCertificates certificates;
-    private final CertificateReport report;
+    private final Path dataDirectory;
     private final InstantSource clock;
     private final Listener listener;
     private final Gauge left;
@@ -49,7 +48,7 @@ public final class CertificateRenewal implements AutoCloseable {
             PrometheusRegistry metrics,
             Listener listener) {
         this.certificates = certificates;
-        this.report = new CertificateReport(dataDirectory);
+        this.dataDirectory = dataDirectory;
         this.clock = clock;
         this.listener = listener;
         this.left = Gauge.builder()
@@ -76,7 +75,7 @@ public final class CertificateRenewal implements AutoCloseable {
         if (renewed.stream().anyMatch(file -> file.endsWith("client-admin.crt"))) {
             listener.adminRenewed();
         }
-        List<Line> lines = report.lines(List.of(), clock.instant());
+        List<Line> lines = certificates.inUse(dataDirectory, clock.instant());
         show(lines);
         listener.seen(lines);
     }

@@ -47,6 +47,21 @@ final class CertificateRenewalTest {
     }
 
     @Test
+    void anExpiredCertificateThatNoComponentUsesIsNotReported() {
+        ServerCertificates.open(data.resolve("server/tls"), clock).scheduler();
+        now = BIRTH.plus(Duration.ofDays(400));
+        ServerCertificates restarted = ServerCertificates.open(data.resolve("server/tls"), clock);
+        restarted.admin();
+        var metrics = new PrometheusRegistry();
+
+        try (var renewal = new CertificateRenewal(restarted, data, clock, metrics, new CountingListener())) {
+            renewal.look();
+        }
+
+        assertThat(leastSecondsLeft(metrics)).isPositive();
+    }
+
+    @Test
     void expiryOfARemovedCertificateIsNoLongerReported() {
         ServerCertificates certificates = ServerCertificates.open(data.resolve("server/tls"), clock);
         certificates.admin();

@@ -95,7 +95,7 @@ public final class StatusService implements ServerComponent {
         this.snapshots = snapshots;
         this.tasks = tasks;
         this.clock = clock;
-        this.nextExpiry = nextExpiry(server.dataDirectory(), clock);
+        this.nextExpiry = nextExpiry(server.certificates(), server.dataDirectory(), clock);
         ServerCertificates certificates = server.certificates();
         var identity = certificates.live(certificates.supervisor());
         Supplier<SSLContext> tls = new CachedValue<>(
@@ -179,17 +179,19 @@ public final class StatusService implements ServerComponent {
                         clock.instant()));
     }
 
-    static Supplier<Optional<Certificate>> nextExpiry(Path dataDirectory, InstantSource clock) {
-        return new CachedValue<>(() -> readNextExpiry(dataDirectory, clock), CERTIFICATE_LIFETIME, System::nanoTime);
+    static Supplier<Optional<Certificate>> nextExpiry(
+            ServerCertificates certificates, Path dataDirectory, InstantSource clock) {
+        return new CachedValue<>(
+                () -> readNextExpiry(certificates, dataDirectory, clock), CERTIFICATE_LIFETIME, System::nanoTime);
     }
 
-    private static Optional<Certificate> readNextExpiry(Path dataDirectory, InstantSource clock) {
+    private static Optional<Certificate> readNextExpiry(
+            ServerCertificates certificates, Path dataDirectory, InstantSource clock) {
         try {
-            return new CertificateReport(dataDirectory)
-                    .lines(List.of(), clock.instant()).stream()
-                            .min(Comparator.comparing(CertificateReport.Line::ends))
-                            .map(line -> new Certificate(
-                                    line.usages().contains("CertSign") ? line.subject() : line.file(), line.ends()));
+            return certificates.inUse(dataDirectory, clock.instant()).stream()
+                    .min(Comparator.comparing(CertificateReport.Line::ends))
+                    .map(line -> new Certificate(
+                            line.usages().contains("CertSign") ? line.subject() : line.file(), line.ends()));
         } catch (PkiException | UncheckedIOException e) {
             LOG.atWarn().addKeyValue("reason", e.getMessage()).log("failed to read the certificates for the status");
             return Optional.empty();

@@ -9,6 +9,7 @@ import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.model.Version;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.task.TaskRegistry;
+import io.kvorum.pki.ServerCertificates;
 import io.kvorum.supervisor.RequestRejected;
 import io.kvorum.supervisor.Route;
 import java.io.IOException;
@@ -34,8 +35,9 @@ public record WitnessStatus(
         TaskRegistry tasks,
         Supplier<List<NodeProblem>> problems,
         Supplier<ServerClient> servers) {
-    public List<Route> routes(InstantSource clock) {
-        Supplier<Optional<ClusterStatus.Certificate>> nextExpiry = StatusService.nextExpiry(dataDirectory, clock);
+    public List<Route> routes(ServerCertificates certificates, InstantSource clock) {
+        Supplier<Optional<ClusterStatus.Certificate>> nextExpiry =
+                StatusService.nextExpiry(certificates, dataDirectory, clock);
         return List.of(
                 route(StatusService.PATH, this::forward),
                 route(
