@@ -25,7 +25,8 @@ checksum() { sha256sum | cut -c 1-16; }
 header() { head -c 16384 "$1" 2>/dev/null | sed '/^exit 1$/q'; }
 
 files() {
-  for file in "$unit" "$unit.d"/*.conf "$environment" "$config" "$config.d"/*.yaml "$config.d"/*.yml "${config%/*}/registries.yaml"; do
+  for file in "$unit" "$unit.d"/*.conf "$environment" "$config" "$config.d"/*.yaml "$config.d"/*.yml "${config%/*}/registries.yaml" \
+    "/etc/default/$service" "/etc/sysconfig/$service"; do
     [ ! -f "$file" ] || echo "$file"
   done
 }
