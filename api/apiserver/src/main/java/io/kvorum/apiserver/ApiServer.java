@@ -55,6 +55,7 @@ import io.kvorum.apiserver.webhook.WebhookCalls;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
 import io.kvorum.model.Revision;
+import io.kvorum.model.health.NodeProblem;
 import io.kvorum.pki.revocation.NodeBinding;
 import io.kvorum.pki.revocation.RevokedNodes;
 import io.kvorum.registry.ObjectSummaries;
@@ -95,6 +96,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
     private final RequestTimeout timeLimit;
     private final LongRunningRequests longRequests = new LongRunningRequests();
     private final LongRunningRequests remoteWatches = new LongRunningRequests();
+    private final ServerMemory memory;
     private final RequestPipeline pipeline;
     private volatile LocalPodStatuses localPods = LocalPodStatuses.NONE;
     private volatile boolean isClosed;
@@ -143,6 +145,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
                 parts.clock(),
                 families);
         this.timeLimit = new RequestTimeout(config.limits().requestTimeout());
+        this.memory = new ServerMemory(parts.registry(), config.limits().heap(), parts.metrics(), parts.clock());
         this.pipeline = new RequestPipeline(stages(objects), longRequests, remoteWatches, parts.chance());
         config.version().register(families);
         ProcessMetrics.register(families);
@@ -169,7 +172,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
                     connections.connect(request, exchange, pod);
                 },
                 this::requireCreation,
-                new ServerMemory(parts.registry(), config.limits().heap(), parts.metrics(), parts.clock()),
+                memory,
                 new WatchMetrics(families, parts.registry().kinds()),
                 () -> localPods,
                 reviews(authenticator, new AccessReviews(authorizer)));
@@ -370,6 +373,11 @@ public final class ApiServer implements Endpoint, AutoCloseable {
     /** Ends the present and future watches of network clients without an error, so that they resume at another server. */
     public void endRemoteWatches() {
         remoteWatches.interruptAll();
+    }
+
+    /** Reports memory pressure. May run a garbage collection. */
+    public List<NodeProblem> checkMemory() {
+        return memory.problems();
     }
 
     /** Cancels long-running requests; others run to completion. Close the listeners afterwards. */

@@ -33,6 +33,7 @@ import io.kvorum.pki.Trust;
 import io.kvorum.server.config.AgentConfig;
 import io.kvorum.server.health.AgentChecks;
 import io.kvorum.server.health.BootCheck;
+import io.kvorum.server.health.CrashCheck;
 import io.kvorum.server.health.NodeChecks;
 import io.kvorum.server.health.ProblemPublisher;
 import io.kvorum.server.host.HostRecord;
@@ -214,6 +215,7 @@ public final class Agent implements RunningNode {
         NodeMonitor monitor = parts.started("node checks", NodeChecks.ofHost(config.dataDir(), config.node()));
         boot.follow(kubelet::hasStartingPods);
         monitor.watch(boot::problems);
+        monitor.watch(parts.started("crash check", CrashCheck.ofNode(config.dataDir()))::problems);
         KubeletStartup.addChecks(monitor, kubelet, config.dataDir(), config.node());
         AgentChecks.addTo(monitor, taskRegistry, servers, clock);
         parts.started(

@@ -41,6 +41,7 @@ import io.kvorum.secretsencryption.SecretsEncryption;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.failover.OutageReporter;
 import io.kvorum.server.health.BootCheck;
+import io.kvorum.server.health.CrashCheck;
 import io.kvorum.server.health.HealthComponents;
 import io.kvorum.server.health.NodeChecks;
 import io.kvorum.server.health.ServerContext;
@@ -142,10 +143,11 @@ final class Server implements AutoCloseable {
             C2CompilerPriority.giveWay();
             monitor = parts.started("node checks", NodeChecks.ofServer(config));
             boot = BootCheck.ofNode(config.dataDir());
+            parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
             if (config.runsAgent()) {
                 monitor.watch(boot::problems);
+                monitor.watch(parts.started("crash check", CrashCheck.ofNode(config.dataDir()))::problems);
             }
-            parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
             storageVersion = new StorageVersion(config.serverDirectory());
             storageVersion.rejectNewer();
             directories = new RestoreDirectories(config.serverDirectory(), config.agentDirectory());
@@ -355,6 +357,7 @@ final class Server implements AutoCloseable {
                 new ArrayList<>(List.of(membership, secrets, snapshots, certificateManager, revocations, volumes));
         routed.addAll(health);
         routed.addAll(backups.all());
+        NodeChecks.addMemoryCheck(monitor, api::checkMemory);
         Supervisor supervisor = new SupervisorFactory(config, certificates, clock)
                 .of(token::password, api, certificateManager, revocations.names(), tunnels, routed);
         new AddonStartup(config, certificates, parts, clock).serveMetrics(api);

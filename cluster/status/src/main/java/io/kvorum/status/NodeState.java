@@ -49,7 +49,7 @@ public record NodeState(
                 node.path("metadata").path("name").asString(""),
                 field(status.path("addresses"), "InternalIP", "address"),
                 field(status.path("conditions"), "Ready", "status").equals("True"),
-                field(status.path("conditions"), "Ready", "message"),
+                readyMessage(node),
                 node.path("metadata").path("labels").propertyNames().stream()
                         .filter(label -> label.startsWith(ROLE))
                         .map(label -> label.substring(ROLE.length()))
@@ -68,6 +68,16 @@ public record NodeState(
                         status.at("/nodeInfo/machineID").asString(""),
                         node.at("/metadata/creationTimestamp").asString(""),
                         field(status.path("conditions"), "Ready", "lastHeartbeatTime")));
+    }
+
+    /** The kubelet reports only that it has no network. */
+    private static String readyMessage(JsonNode node) {
+        String message = field(node.at("/status/conditions"), "Ready", "message");
+        return message.contains("NetworkReady=false")
+                        && node.at("/spec/podCIDR").asString("").isEmpty()
+                ? "it has no pod CIDR; if this lasts, the cluster CIDR has none left, so delete unused Nodes or widen --cluster-cidr. "
+                        + "Its kubelet reports: " + message
+                : message;
     }
 
     private static String field(JsonNode list, String type, String field) {

@@ -7,6 +7,8 @@ import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.apiserver.http.RequestInfo;
 import io.kvorum.http.ClientRequest;
 import io.kvorum.http.Exchange;
+import io.kvorum.model.health.NodeProblem;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.share.ClientKey;
 import io.kvorum.registry.Registry;
 import io.kvorum.registry.cache.ResourceUsage;
@@ -17,6 +19,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -118,16 +121,26 @@ public final class ServerMemory {
             return;
         }
         rejected.inc();
-        String message =
-                ("the server is near its heap limit of %d MiB and rejects writes that add data; delete objects or add memory."
-                                + " The largest resources in memory are %s")
-                        .formatted(heap.limitBytes() >> 20, registry.describeLargest(ResourceUsage::heapBytes));
+        String message = describePressure();
         long due = nextReportNanos.get();
         if (System.nanoTime() - due >= 0
                 && nextReportNanos.compareAndSet(due, System.nanoTime() + BETWEEN_REPORTS.toNanos())) {
             report(message);
         }
         throw new ApiException(new ApiStatus(507, "InsufficientStorage", message, null));
+    }
+
+    /** May run a garbage collection. */
+    public List<NodeProblem> problems() {
+        return pressure.isHigh()
+                ? List.of(new NodeProblem(ProblemKind.SERVER_MEMORY_PRESSURE, describePressure()))
+                : List.of();
+    }
+
+    private String describePressure() {
+        return ("the server is near its heap limit of %d MiB and rejects writes that add data; delete objects or add memory."
+                        + " The largest resources in memory are %s")
+                .formatted(heap.limitBytes() >> 20, registry.describeLargest(ResourceUsage::heapBytes));
     }
 
     private static boolean addsData(RequestInfo request, int bytes, int oldBytes) {

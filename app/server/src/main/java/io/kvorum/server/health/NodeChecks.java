@@ -34,6 +34,10 @@ public final class NodeChecks {
         return monitor;
     }
 
+    public static void addMemoryCheck(NodeMonitor monitor, NodeMonitor.Check check) {
+        monitor.measure(Schedule.every(Duration.ofSeconds(20)), check);
+    }
+
     /** Kvorum's own clients tolerate such a CA, so nothing else shows it. */
     static List<NodeProblem> futureAuthority(Path serverDirectory, Instant now) {
         return authorities(serverDirectory.resolve("tls/server-ca.crt")).stream()

@@ -121,6 +121,10 @@ class ServerAlertsTest {
                         .contains("near its heap limit"));
 
         prometheus.awaitAlerts("KvorumMemoryNearLimit", "KvorumMemoryPressure");
+        Await.until(
+                "the problem in the status",
+                LIMIT,
+                () -> cluster.command(HOST, "k3s", "status").out().contains("[ServerMemoryPressure/"));
     }
 
     @Test
