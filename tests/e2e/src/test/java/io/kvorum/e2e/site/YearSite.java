@@ -28,17 +28,6 @@ final class YearSite implements FaultSource, AutoCloseable {
     private static final List<String> ALL_HOSTS = List.of("h1", "h2", "h3", SPARE);
     private static final String PRELOAD = "LD_PRELOAD=" + ServerClocks.INSTALLED;
 
-    /** A device sends to a node port, which the hardened settings restrict to loopback. */
-    private static final String SETTINGS = """
-            cat >/etc/rancher/k3s/config.yaml.d/site.yaml <<END
-            backup-target: [peers, /mnt/usb]
-            backup-restore-replaced: true
-            notify-url: [%s]
-            kubelet-arg+: [eviction-pressure-transition-period=10s]
-            kube-proxy-arg: [nodeport-addresses=0.0.0.0/0]
-            END
-            """;
-
     private final SystemdHosts hosts;
     private final Lab lab;
     private final Site site;
@@ -101,7 +90,16 @@ final class YearSite implements FaultSource, AutoCloseable {
     private void install(String host) {
         depot.install(host, releases);
         hardened.configure(host);
-        site.run(host, SETTINGS.formatted(receiver.url()));
+        // A device sends to a node port, which the hardened settings restrict to loopback.
+        site.run(host, """
+            cat >/etc/rancher/k3s/config.yaml.d/site.yaml <<END
+            backup-target: [peers, /mnt/usb]
+            backup-restore-replaced: true
+            notify-url: [%s]
+            kubelet-arg+: [eviction-pressure-transition-period=10s]
+            kube-proxy-arg: [nodeport-addresses=0.0.0.0/0]
+            END
+            """.formatted(receiver.url()));
         finishInstallation(host);
     }
 
