@@ -3,12 +3,12 @@ package io.kvorum.snapshots.restore;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.snapshots.SnapshotOperationFailed;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -47,6 +48,11 @@ public record BundleContent(String token, SortedMap<String, String> files) {
 
     /** @param config such as {@code /etc/rancher/k3s} */
     public record Directories(Path config, Path manifests) {
+        /** Other files may be on a share that a running site uses. */
+        boolean owns(Path file) {
+            return file.startsWith(config) || file.startsWith(manifests.resolveSibling(""));
+        }
+
         Path place(String name) {
             if (name.equals(SITE_SETTINGS)) {
                 return manifests.resolveSibling("site-settings");
@@ -69,7 +75,11 @@ public record BundleContent(String token, SortedMap<String, String> files) {
             files.put(SITE_SETTINGS, Files.readString(directories.place(SITE_SETTINGS)));
         }
         add("config/config.yaml.d", directories.config().resolve("config.yaml.d"), files);
-        ReferencedFiles.of(configuration(files), ReferencedFiles::fromDisk)
+        // A file that is saved under its own name must not be restored a second time, without its edits.
+        Set<Path> saved = files.keySet().stream().map(directories::place).collect(Collectors.toSet());
+        ReferencedFiles.of(
+                        configuration(files),
+                        file -> saved.contains(file) ? Optional.empty() : ReferencedFiles.fromDisk(file))
                 .forEach((file, text) -> files.put(REFERENCED + file, text));
         add("manifests", directories.manifests(), files);
         long bytes = files.values().stream().mapToLong(String::length).sum();
@@ -142,33 +152,40 @@ public record BundleContent(String token, SortedMap<String, String> files) {
      */
     public void put(Directories directories, Set<String> omitted, boolean overwrites, Consumer<String> notes)
             throws IOException {
-        for (var entry : byTarget(directories, omitted).entrySet()) {
-            Path target = entry.getKey();
-            String text = entry.getValue();
-            if (Files.exists(target) && Files.readString(target).equals(text)) {
-                continue;
+        // These come first, so that an interrupted restore leaves no configuration without them.
+        ReferencedFiles.of(configuration(files), file -> Optional.ofNullable(files.get(REFERENCED + file)))
+                .forEach((file, text) -> putReferenced(file, text, overwrites && directories.owns(file), notes));
+        for (var entry : files.entrySet()) {
+            String name = entry.getKey();
+            if (!name.startsWith(REFERENCED)) {
+                String text = isConfiguration(name) ? forAnyMachine(entry.getValue(), omitted) : entry.getValue();
+                write(directories.place(name), text, overwrites, notes);
             }
-            Path free = Files.exists(target) && !overwrites
-                    ? target.resolveSibling(target.getFileName() + ".from-bundle")
-                    : target;
-            AtomicFile.write(free, text, "rw-------");
-            notes.accept(
-                    free.equals(target)
-                            ? "wrote " + target
-                            : "%s already exists; wrote the bundle's version to %s".formatted(target, free));
         }
     }
 
-    /** The referenced files come first, so that an interrupted restore leaves no configuration without them. */
-    private Map<Path, String> byTarget(Directories directories, Set<String> omitted) throws IOException {
-        Map<Path, String> targets = new LinkedHashMap<>(
-                ReferencedFiles.of(configuration(files), file -> Optional.ofNullable(files.get(REFERENCED + file))));
-        files.forEach((name, text) -> {
-            if (!name.startsWith(REFERENCED)) {
-                targets.put(directories.place(name), isConfiguration(name) ? forAnyMachine(text, omitted) : text);
-            }
-        });
-        return targets;
+    /** The new host may lack the file's mount, or have it read-only. That must not prevent the restore of the data. */
+    private static void putReferenced(Path file, String text, boolean overwrites, Consumer<String> notes) {
+        try {
+            write(file, text, overwrites, notes);
+        } catch (IOException | UncheckedIOException e) {
+            notes.accept("failed to write %s, which the configuration names; provide it before you start the server: %s"
+                    .formatted(file, e.getMessage()));
+        }
+    }
+
+    private static void write(Path target, String text, boolean overwrites, Consumer<String> notes) throws IOException {
+        if (Files.exists(target) && Files.readString(target).equals(text)) {
+            return;
+        }
+        Path free = Files.exists(target) && !overwrites
+                ? target.resolveSibling(target.getFileName() + ".from-bundle")
+                : target;
+        AtomicFile.write(free, text, "rw-------");
+        notes.accept(
+                free.equals(target)
+                        ? "wrote " + target
+                        : "%s already exists; wrote the bundle's version to %s".formatted(target, free));
     }
 
     private static boolean isConfiguration(String name) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +74,29 @@ class BundleContentTest {
 
         assertThat(host.toFile().list()).containsExactlyInAnyOrder("admission.yaml", "keys", "ca.pem", "limits.yaml");
         assertThat(host.resolve("keys/encryption.yaml")).hasContent("keys/encryption.yaml");
+    }
+
+    @Test
+    void aSharedFileIsNeverReplacedAndAnUnwritableOneDoesNotStopTheRestore() throws IOException {
+        Path shared = directory.resolve("share/audit.yaml");
+        Path unwritable = shared.resolve("below-a-file.yaml");
+        write(shared, "in use");
+        var content = new BundleContent(
+                "t",
+                new TreeMap<>(Map.of(
+                        "config/config.yaml",
+                        "a-file: %s\nb-file: %s\n".formatted(shared, unwritable),
+                        "referenced" + shared,
+                        "saved",
+                        "referenced" + unwritable,
+                        "saved")));
+        List<String> notes = new ArrayList<>();
+
+        content.put(directories("to"), Set.of(), true, notes::add);
+
+        assertThat(shared).hasContent("in use");
+        assertThat(notes).anyMatch(note -> note.startsWith("failed to write " + unwritable));
+        assertThat(directories("to").config().resolve("config.yaml")).exists();
     }
 
     @Test
