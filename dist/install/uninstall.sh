@@ -44,10 +44,38 @@ for other in "$systemd"/k3s*.service /etc/init.d/k3s*; do
     exit 0
   fi
 done
+
+# is_mounted PATH END: succeeds if a mount point is PATH followed by END, which is a space for PATH itself and a slash for what is below it.
+is_mounted() { grep -qF " $(readlink -f "$1" | sed 's/\\/\\134/g; s/ /\\040/g')$2" /proc/self/mounts; }
+
+# Removes directories, which may be mount points. File systems below them, such as NFS shares, keep their files, unless they hold the
+# node's own state: a new installation would start with a part of it.
+remove() (
+  for path in "$@"; do
+    if [ -L "$path" ] || [ ! -d "$path" ] || ! { is_mounted "$path" ' ' || is_mounted "$path" /; }; then
+      rm -rf "$path"
+      continue
+    fi
+    for entry in "$path"/* "$path"/.[!.]*; do
+      case ${entry#"$data"/} in
+        server | server/db | server/db/etcd | server/tls | agent | agent/containerd | data | replicated) ;;
+        *)
+          if [ ! -L "$entry" ] && [ -e "$entry" ] && is_mounted "$entry" ' '; then
+            echo "Kept the files in $entry, which is a mount point."
+            continue
+          fi
+          ;;
+      esac
+      remove "$entry"
+    done
+    rmdir "$path" 2>/dev/null
+  done
+)
+
 for tool in kubectl crictl ctr etcdctl; do
   [ "$(readlink "$bin/$tool" 2>/dev/null)" != k3s ] || rm -f "$bin/$tool"
 done
-rm -rf /etc/rancher/k3s /etc/rancher/node /run/k3s /run/flannel /var/lib/rancher/k3s /var/log/k3s-crash.log
+remove /etc/rancher/k3s /etc/rancher/node /run/k3s /run/flannel /var/lib/rancher/k3s /var/log/k3s-crash.log
 # A custom data directory may be a separate disk with unrelated files, even a directory named data.
 if [ -n "$K3S_DATA_DIR" ]; then
   programs=$K3S_DATA_DIR/data
@@ -56,7 +84,7 @@ if [ -n "$K3S_DATA_DIR" ]; then
     case $version in *[!0-9a-f]*) continue ;; esac
     [ ${#version} != 64 ] || rm -rf "$unpacked"
   done
-  rm -rf "$K3S_DATA_DIR/server" "$K3S_DATA_DIR/agent" "$programs/cni" "$programs"/.new.*
+  remove "$K3S_DATA_DIR/server" "$K3S_DATA_DIR/agent" "$programs/cni" "$programs"/.new.*
   rm -f "$programs/current" "$programs/previous"
   rmdir "$programs" 2>/dev/null
 fi
@@ -71,9 +99,8 @@ done
 [ ! -d /var/lib/selinux/default/active/modules/400/kvorum ] || semodule -r kvorum 2>/dev/null
 # Another root-dir of the kubelet may contain unrelated files.
 root=$(readlink /var/lib/kubelet/root-dir) || root=/var/lib/kubelet
-# These directories may be mount points. File systems that are still mounted below them, such as NFS shares, keep their files.
 for directory in "$root/pods" "$root/plugins" "$root/plugins_registry" /var/lib/kubelet /var/lib/cni /var/log/pods /var/log/containers; do
-  [ ! -d "$directory" ] || { find "$directory" -xdev -mindepth 1 -delete 2>/dev/null; rmdir "$directory" 2>/dev/null; }
+  [ -L "$directory" ] || remove "$directory"
 done
 rmdir /etc/rancher /var/lib/rancher 2>/dev/null
 rm -f "$bin/k3s" "$bin"/.k3s.new* "$bin/k3s-killall.sh" "$0"

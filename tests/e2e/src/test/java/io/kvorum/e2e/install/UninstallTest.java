@@ -86,6 +86,22 @@ final class UninstallTest {
     }
 
     @Test
+    void mountsInTheDataDirectoryKeepTheirFilesUnlessTheyHoldTheNodesState() {
+        run("""
+                mkdir -p /var/lib/rancher/k3s /var/lib/rancher/nas; mount -t tmpfs data /var/lib/rancher/k3s; cd /var/lib/rancher/k3s
+                mkdir -p server/db 'storage/my nas' storage/pvc-1; mount -t tmpfs db server/db
+                mkdir server/db/etcd server/db/snapshots; mount -t tmpfs usb server/db/snapshots
+                mount --bind ../nas 'storage/my nas'
+                touch .lock server/db/etcd/name server/db/snapshots/daily 'storage/my nas/photo.jpg' storage/pvc-1/table
+                """);
+
+        uninstall("");
+
+        assertThat(run("cd /var/lib/rancher/k3s; find . -type f | sort"))
+                .isEqualTo("./server/db/snapshots/daily\n./storage/my nas/photo.jpg\n");
+    }
+
+    @Test
     void onlyTheKubeletsFilesAreRemovedFromAnotherRootDirectory() {
         run("""
                 mkdir -p /var/lib/kubelet /var/lib/other/pods/a /var/lib/other/plugins /var/lib/other/photos
