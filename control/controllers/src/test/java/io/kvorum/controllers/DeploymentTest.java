@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import io.fabric8.kubernetes.api.model.apps.DeploymentCondition;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.objects.PodState;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,18 @@ class DeploymentTest {
                 .hasSize(2);
         assertThat(deployment("web").getMetadata().getAnnotations())
                 .containsEntry("deployment.kubernetes.io/revision", "3");
+    }
+
+    @Test
+    void podsThatKeepFailingAreReplacedWithABackoff() {
+        api.create(cluster.deployment("web", 1, "fails:1"));
+        eventually(() -> assertThat(cluster.pods()).hasSizeGreaterThanOrEqualTo(4));
+
+        List<Instant> created = cluster.pods().stream()
+                .map(pod -> Instant.parse(pod.getMetadata().getCreationTimestamp()))
+                .sorted()
+                .toList();
+        assertThat(created.get(3)).isAfterOrEqualTo(created.getFirst().plusSeconds(2));
     }
 
     @Test

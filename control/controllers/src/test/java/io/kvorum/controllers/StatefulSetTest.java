@@ -15,9 +15,12 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.objects.PodState;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -31,6 +34,30 @@ class StatefulSetTest {
     private final TestCluster cluster = new TestCluster();
 
     private final ObjectApi api = cluster.api;
+
+    @Test
+    void aPodThatKeepsFailingIsReplacedWithABackoff() {
+        long startNanos = System.nanoTime();
+        api.create(new StatefulSetBuilder()
+                .withNewMetadata()
+                .withNamespace("default")
+                .withName("db")
+                .endMetadata()
+                .withNewSpec()
+                .withNewSelector()
+                .addToMatchLabels("app", "db")
+                .endSelector()
+                .withTemplate(cluster.template("db", "fails:1"))
+                .endSpec()
+                .build());
+
+        Set<String> uids = new HashSet<>();
+        eventually(() -> {
+            cluster.pods().forEach(pod -> uids.add(pod.getMetadata().getUid()));
+            assertThat(uids).hasSizeGreaterThanOrEqualTo(4);
+        });
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofSeconds(3));
+    }
 
     @Test
     void statefulSetScalesUpInOrderKeepsClaimsAndUpdatesInReverseOrder() {

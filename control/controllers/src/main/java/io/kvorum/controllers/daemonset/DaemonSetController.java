@@ -20,6 +20,7 @@ import io.kvorum.client.reconcile.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.ControllerRefManager;
 import io.kvorum.controllers.Expectations;
+import io.kvorum.controllers.FailedPodBackoff;
 import io.kvorum.controllers.IntOrPercent;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.Metadata;
@@ -67,7 +68,7 @@ public final class DaemonSetController extends KeyedController {
     public DaemonSetController(ControllerContext context) {
         super("daemonset", 2);
         this.context = context;
-        this.backoff = new FailedPodBackoff(context.nanoTime());
+        this.backoff = new FailedPodBackoff(Duration.ofMinutes(15), context.nanoTime());
         Informer<DaemonSet> daemonSets = context.informers().of(DaemonSet.class);
         this.latest = new MutationCache<>(daemonSets);
         this.pods = context.informers().of(Pod.class);

@@ -14,6 +14,7 @@ import io.kvorum.controllers.Controller;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.ControllerRefManager;
 import io.kvorum.controllers.Expectations;
+import io.kvorum.controllers.FailedPodBackoff;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.MinReady;
 import io.kvorum.controllers.MutationCache;
@@ -23,6 +24,7 @@ import io.kvorum.controllers.PodControl;
 import io.kvorum.controllers.PodTemplates;
 import io.kvorum.controllers.ScaleDownOrder;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,6 +49,7 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
     private final ControllerRefManager claims;
     private final Expectations expectations = new Expectations(this::enqueueAfter);
     private final PodControl podControl;
+    private final FailedPodBackoff backoff;
     private final MutationCache<T> latest;
     private final Map<ObjectKey, Long> statusDueNanos = new ConcurrentHashMap<>();
 
@@ -58,6 +61,7 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
         this.pods = context.informers().of(Pod.class);
         this.claims = new ControllerRefManager(context.api());
         this.podControl = new PodControl(context, expectations);
+        this.backoff = new FailedPodBackoff(FailedPodBackoff.USUAL_LIMIT, context.nanoTime());
         this.latest = new MutationCache<>(owners);
         followOrphans(context.pods().orphans(), followSelectors(owners, replicated::selector));
         pods.onChange((before, after) -> {
@@ -93,6 +97,7 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
         if (found.isEmpty()) {
             statusDueNanos.remove(key);
             expectations.forget(key);
+            backoff.forget(key);
             return Result.done();
         }
         T owner = found.get();
@@ -111,7 +116,10 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
         MinReady minReady = MinReady.of(replicated.minReadySeconds(owner), context.clock());
         int missing = replicated.replicas(owner) - active.size();
         try {
-            if (isUpToDate && missing != 0 && owner.getMetadata().getDeletionTimestamp() == null) {
+            if (isUpToDate
+                    && missing != 0
+                    && owner.getMetadata().getDeletionTimestamp() == null
+                    && !postponeReplacement(owner, missing)) {
                 scale(owner, active, missing);
                 statusDueNanos.putIfAbsent(key, System.nanoTime() + STATUS_DELAY.toNanos());
                 if (statusDelay(key).isPositive()) {
@@ -139,6 +147,25 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
     private Duration statusDelay(ObjectKey key) {
         Long due = statusDueNanos.get(key);
         return due == null ? Duration.ZERO : Duration.ofNanos(due - System.nanoTime());
+    }
+
+    /**
+     * Returns true if the owner must wait because its newest pod has failed. Each number of missing pods has its own back-off, so the pods
+     * of a lost node are replaced at once.
+     */
+    private boolean postponeReplacement(T owner, int missing) {
+        boolean hasFailed = missing > 0
+                && pods.controlledBy(owner.getMetadata().getUid()).stream()
+                        .filter(pod -> !PodState.isDeleting(pod))
+                        .max(Comparator.comparing((Pod pod) -> pod.getMetadata().getCreationTimestamp())
+                                .thenComparing(PodState::isFinished))
+                        .filter(PodState::isFinished)
+                        .isPresent();
+        Duration wait = hasFailed ? backoff.acquire(owner, Integer.toString(missing)) : Duration.ZERO;
+        if (wait.isPositive()) {
+            enqueueAfter(ObjectKey.of(owner), wait);
+        }
+        return wait.isPositive();
     }
 
     private void scale(T owner, List<Pod> active, int missing) {

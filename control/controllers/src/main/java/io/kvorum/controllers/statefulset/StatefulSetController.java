@@ -18,6 +18,7 @@ import io.kvorum.client.reconcile.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.ControllerRefManager;
 import io.kvorum.controllers.Expectations;
+import io.kvorum.controllers.FailedPodBackoff;
 import io.kvorum.controllers.IntOrPercent;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.MetadataPatch;
@@ -25,6 +26,7 @@ import io.kvorum.controllers.MinReady;
 import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.SelectorIndex;
 import io.kvorum.controllers.TemplateHistory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -46,6 +48,7 @@ public final class StatefulSetController extends KeyedController {
     private final TemplateHistory history;
     private final ControllerRefManager claims;
     private final StatefulPods statefulPods;
+    private final FailedPodBackoff backoff;
     private final Expectations expectations = new Expectations(this::enqueueAfter);
 
     public StatefulSetController(ControllerContext context) {
@@ -57,6 +60,7 @@ public final class StatefulSetController extends KeyedController {
         this.claims = new ControllerRefManager(context.api());
         this.volumeClaims = context.informers().of(PersistentVolumeClaim.class);
         this.statefulPods = new StatefulPods(context, expectations, volumeClaims);
+        this.backoff = new FailedPodBackoff(FailedPodBackoff.USUAL_LIMIT, context.nanoTime());
         sets.addIndex(BY_CLAIM_PREFIX, StatefulSetController::claimPrefixes);
         volumeClaims.addIndex(BY_CLAIM_PREFIX, claim -> List.of(prefix(claim)));
         SelectorIndex selectors = followSelectors(sets, set -> set.getSpec().getSelector());
@@ -101,6 +105,7 @@ public final class StatefulSetController extends KeyedController {
         Optional<StatefulSet> found = sets.find(key);
         if (found.isEmpty()) {
             expectations.forget(key);
+            backoff.forget(key);
             return Result.done();
         }
         StatefulSet set = found.get();
@@ -245,7 +250,14 @@ public final class StatefulSetController extends KeyedController {
 
         private boolean tend(Pod pod) {
             if (PodState.isFinished(pod)) {
-                delete(pod);
+                Duration wait = PodState.isDeleting(pod)
+                        ? Duration.ZERO
+                        : backoff.acquire(set, pod.getMetadata().getName());
+                if (wait.isPositive()) {
+                    enqueueAfter(key, wait);
+                } else {
+                    delete(pod);
+                }
                 return false;
             }
             if (PodState.phase(pod).equals("Pending")) {

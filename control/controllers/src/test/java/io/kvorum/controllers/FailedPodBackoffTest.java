@@ -1,4 +1,4 @@
-package io.kvorum.controllers.daemonset;
+package io.kvorum.controllers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class FailedPodBackoffTest {
     private final AtomicLong nanos = new AtomicLong();
-    private final FailedPodBackoff backoff = new FailedPodBackoff(nanos::get);
+    private final FailedPodBackoff backoff = new FailedPodBackoff(FailedPodBackoff.USUAL_LIMIT, nanos::get);
 
     @Test
     void backoffDoublesPerNodeUntilTheDaemonSetChanges() {
