@@ -4,14 +4,22 @@ import io.kvorum.http.client.ServerClient;
 import io.kvorum.http.client.ServerJson;
 import io.kvorum.http.client.ServerRequest;
 import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.model.task.Threads;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Requests to one backup route of a server. A rejection is a {@link BackupFailed}. Thread-safe.
@@ -27,20 +35,21 @@ public record ServerCall(ServerClient server, String path) {
     /** The response to an upload waits for the bandwidth limit. */
     private static final Duration UPLOAD_LIMIT = Duration.ofMinutes(30);
 
+    private static final Duration PING_INTERVAL = Duration.ofSeconds(5);
+    /** A ping shares a slow link with the transfers. */
+    private static final Duration PING_LIMIT = Duration.ofSeconds(45);
+
+    private static final Duration PING_CONNECT_LIMIT = Duration.ofSeconds(15);
+
     public ServerCall with(String parameter, Object value) {
         return new ServerCall(
                 server, path + "&" + parameter + "=" + URLEncoder.encode(value.toString(), StandardCharsets.UTF_8));
     }
 
     public <T> T get(Class<T> type) throws IOException {
-        try {
-            return server.send(ServerRequest.get(path)
-                            .within(RESPONSE_LIMIT)
-                            .connectingWithin(CONNECT_LIMIT, RESPONSE_LIMIT))
-                    .read(type);
-        } catch (ServerRequestFailed e) {
-            throw translate(e);
-        }
+        ServerRequest request =
+                ServerRequest.get(path).within(RESPONSE_LIMIT).connectingWithin(CONNECT_LIMIT, RESPONSE_LIMIT);
+        return whileServerResponds(() -> server.send(request).read(type));
     }
 
     public void put(Object document) throws IOException {
@@ -60,13 +69,47 @@ public record ServerCall(ServerClient server, String path) {
     }
 
     private void transfer(ServerRequest request, RepositoryFiles.Sink sink) throws IOException {
+        var _ = whileServerResponds(() -> server.stream(request, (length, body) -> {
+            sink.accept(length, body);
+            return true;
+        }));
+    }
+
+    /** A connection to a host that has lost power or its address stays open until the request's limit, so a slow request checks the server. */
+    private <T> T whileServerResponds(Callable<T> request) throws IOException {
+        var task = new FutureTask<>(request);
+        Threads.start("backup-request", task);
         try {
-            server.stream(request, (length, body) -> {
-                sink.accept(length, body);
-                return true;
-            });
-        } catch (ServerRequestFailed e) {
-            throw translate(e);
+            while (true) {
+                try {
+                    return task.get(PING_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                } catch (TimeoutException _) {
+                    ping(task);
+                }
+            }
+        } catch (ExecutionException e) {
+            throw switch (e.getCause()) {
+                case ServerRequestFailed failure -> translate(failure);
+                case IOException failure -> failure;
+                case RuntimeException failure -> throw failure;
+                case null, default -> new IOException(e);
+            };
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        } finally {
+            task.cancel(true);
+        }
+    }
+
+    private void ping(Future<?> request) throws IOException {
+        try {
+            var _ = server.exchange(
+                    ServerRequest.get("/ping").within(PING_LIMIT).connectingWithin(PING_CONNECT_LIMIT, PING_LIMIT));
+        } catch (ServerRequestFailed failure) {
+            if (!request.isDone()) {
+                throw new IOException("the server has stopped responding: " + failure.reason(), failure);
+            }
         }
     }
 
