@@ -316,6 +316,7 @@ public final class NodeRuntime implements AutoCloseable {
             attempt(() -> containerd.reserveAddresses(cri));
         }
         attempt(imageRepair::restoreRetained);
+        attempt(imageRepair::restorePauseImage);
     }
 
     private interface RepairStep {

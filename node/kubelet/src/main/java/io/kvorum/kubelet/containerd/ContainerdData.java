@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +16,9 @@ import org.slf4j.LoggerFactory;
 final class ContainerdData {
     private static final Logger LOG = LoggerFactory.getLogger(ContainerdData.class);
     private static final String SNAPSHOTTER = "io.containerd.snapshotter.v1.";
+    /** The snapshotters that store each snapshot in the directory {@code snapshots}. */
+    private static final Set<String> DIRECTORY_SNAPSHOTTERS = Set.of(SNAPSHOTTER + "overlayfs", SNAPSHOTTER + "native");
+
     private static final Pattern SNAPSHOT_ID = Pattern.compile("\\d{1,18}");
 
     private final NodePaths paths;
@@ -39,7 +43,7 @@ final class ContainerdData {
         Path layers = snapshotter.resolve("metadata.db");
         if (isDamaged(database(), blobs.directory())) {
             reset(database(), removeContainers);
-        } else if (isDamaged(layers, snapshotter.resolve("snapshots"))) {
+        } else if (isDamaged(layers, snapshotter.resolve("snapshots")) || hasLostAllSnapshots(layers)) {
             reset(layers, removeContainers);
         } else {
             removeUnrecordedSnapshot(layers);
@@ -85,6 +89,15 @@ final class ContainerdData {
         return (Files.notExists(database) || Files.size(database) == 0)
                 ? !Directories.names(data).isEmpty()
                 : !BoltFile.isIntact(database);
+    }
+
+    /** containerd never notices that an administrator has deleted them. If it has removed them all itself, a reset loses nothing. */
+    private boolean hasLostAllSnapshots(Path layers) throws IOException {
+        return DIRECTORY_SNAPSHOTTERS.contains(snapshotter.getFileName().toString())
+                && Directories.names(snapshotter.resolve("snapshots")).isEmpty()
+                && Files.exists(layers)
+                && Files.size(layers) > 0
+                && BoltFile.sequence(layers, "v1", "snapshots") > 0;
     }
 
     /** Removes the database first and the blobs last, so that an interrupted reset is detected as damage and repeated. */

@@ -82,6 +82,13 @@ public final class ImageRepair {
         return found;
     }
 
+    /** Pods get a removed image back from its archive, but containerd can only pull the pause image. */
+    public void restorePauseImage() {
+        if (cri.imageStatus(settings.pauseImage()).isEmpty()) {
+            archives.importAgain(ImageArchive.fullName(settings.pauseImage())::equals);
+        }
+    }
+
     /** Imports the images that a repair has removed, from their retained blobs or else from their archives. */
     public void restoreRetained() throws IOException {
         if (retained.exist()) {

@@ -108,6 +108,20 @@ class ContainerdDataTest {
         assertThat(snapshotsAfterRepair(layers(lastId), before)).containsExactly(after.split(" ", -1));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 0", "9, 1"})
+    void deletedSnapshotsAreUnpackedAgain(long lastId, int expectedResets) throws IOException {
+        Path snapshotter =
+                Files.createDirectories(paths.containerdRoot().resolve("io.containerd.snapshotter.v1.overlayfs"));
+        Files.write(data.database(), database());
+        Files.write(snapshotter.resolve("metadata.db"), layers(lastId));
+
+        data.repair(() -> resets++);
+        data.repair(() -> resets++);
+
+        assertThat(resets).isEqualTo(expectedResets);
+    }
+
     @Test
     void damagedBucketsRemoveNoSnapshot() throws IOException {
         for (int offset = 0; offset < 64; offset++) {

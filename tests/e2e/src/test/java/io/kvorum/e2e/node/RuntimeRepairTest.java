@@ -65,7 +65,8 @@ class RuntimeRepairTest {
 
     @Test
     void damagedDatabasesAreRebuilt() {
-        for (String damage : List.of(": >*.bolt/meta.db", "truncate -s 8192 *.overlayfs/metadata.db")) {
+        for (String damage : List.of(
+                ": >*.bolt/meta.db", "truncate -s 8192 *.overlayfs/metadata.db", "rm -r *.overlayfs/snapshots/*")) {
             String before = run(PROCESSES);
 
             restartAfter(damage);
@@ -75,6 +76,16 @@ class RuntimeRepairTest {
             assertThat(run("ls")).doesNotContain("retained-images");
             assertThat(run("ls /run/netns").lines()).hasSize(1);
         }
+    }
+
+    @Test
+    void aRemovedPauseImageIsImportedAgainAtTheNextStart() {
+        String list = Distribution.program("ctr") + " images list -q";
+        run("%s images remove $(%s | grep pause)".formatted(Distribution.program("ctr"), list));
+
+        restartAfter("true");
+
+        Await.until("the pause image", LIMIT, () -> run(list).contains("pause"), server::log);
     }
 
     @Test
