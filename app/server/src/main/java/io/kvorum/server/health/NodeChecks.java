@@ -64,6 +64,7 @@ public final class NodeChecks {
         var monitor = new NodeMonitor(System::nanoTime);
         HostMeasurements.addTo(monitor, dataDir);
         monitor.measure(Schedule.every(Duration.ofMinutes(1)), node.files()::check);
+        monitor.measure(Schedule.every(Duration.ofMinutes(1)), RegistriesChange.since(node.registriesFile())::check);
         node.hostName()
                 .ifPresent(started -> monitor.measure(
                         Schedule.every(Duration.ofMinutes(1)),

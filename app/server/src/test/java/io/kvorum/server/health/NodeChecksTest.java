@@ -33,6 +33,18 @@ class NodeChecksTest {
     }
 
     @Test
+    void registriesFileThatDiffersFromTheLoadedOneNeedsARestart(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("registries.yaml");
+        var change = RegistriesChange.since(file);
+        assertThat(change.check()).isEmpty();
+
+        Files.writeString(file, "mirrors: {docker.io: {}}");
+
+        assertThat(change.check()).extracting(NodeProblem::kind).containsExactly(ProblemKind.RESTART_PENDING);
+        assertThat(RegistriesChange.since(file).check()).isEmpty();
+    }
+
+    @Test
     void renamedHostIsToldHowToKeepItsNode() {
         assertThat(NodeChecks.renaming("till", "till", "till")).isEmpty();
         assertThat(NodeChecks.renaming("till", "office", "till-4f2a"))
