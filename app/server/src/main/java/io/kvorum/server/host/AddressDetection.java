@@ -19,9 +19,8 @@ record AddressDetection(HostNetwork host, IpFamily family) {
     private static final Pattern POD_DEVICES =
             Pattern.compile("lo|(cni|flannel|veth|docker|kube|nodelocaldns|cali|lxc[0-9a-f]{12}|cilium).*");
 
-    /** The kinds of interfaces that can lead to the site's network. The first is hardware. */
-    private static final Set<String> SITE_KINDS =
-            Set.of("", "bond", "team", "vlan", "dsa", "macvlan", "ipvlan", "veth");
+    /** The kinds of interfaces that lead to the site's network if the host is a container. */
+    private static final Set<String> CONTAINER_KINDS = Set.of("macvlan", "ipvlan", "veth");
 
     /**
      * What is known about the node.
@@ -116,7 +115,8 @@ record AddressDetection(HostNetwork host, IpFamily family) {
     }
 
     private boolean leadsToSite(HostNetwork.Link link) {
-        return link.isEthernet() && SITE_KINDS.contains(link.kind()) && !isOfPods(link.name());
+        return (link.isPhysical() || (link.isEthernet() && CONTAINER_KINDS.contains(link.kind())))
+                && !isOfPods(link.name());
     }
 
     private static boolean isOfPods(String name) {

@@ -50,7 +50,14 @@ public record HostNetwork(
      * @param kind such as {@code bridge} or {@code wireguard}; empty for hardware
      * @param isPort true for a port of a bridge or a bond
      */
-    public record Link(String name, String kind, boolean isEthernet, boolean isPort) {}
+    public record Link(String name, String kind, boolean isEthernet, boolean isPort) {
+        private static final Set<String> PHYSICAL_KINDS = Set.of("", "bond", "team", "vlan", "dsa");
+
+        /** Returns true for Ethernet hardware, and for its bonds, VLANs and switch ports. No pod network assigns their addresses. */
+        public boolean isPhysical() {
+            return isEthernet && PHYSICAL_KINDS.contains(kind);
+        }
+    }
 
     /** @param isStable false for a virtual IP, and for one that has a narrow scope or is temporary, deprecated or unverified */
     public record Address(String link, IpNetwork cidr, boolean isStable) {}

@@ -6,14 +6,10 @@ import io.kvorum.model.health.ProblemKind;
 import io.kvorum.network.kernel.HostNetwork;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Finds the settings of the address ranges that break the pod network of a node. Immutable. */
 public record RangeConflicts(IpNetwork clusterCidr, Optional<IpNetwork> serviceCidr) {
-    /** The kinds of interfaces whose addresses no pod network assigns. The first is hardware. */
-    private static final Set<String> HOST_KINDS = Set.of("", "bond", "team", "vlan", "dsa");
-
     /**
      * @param nodeAddresses count on an interface of any kind
      * @param apiService the cluster IP of the Service {@code kubernetes}
@@ -31,7 +27,7 @@ public record RangeConflicts(IpNetwork clusterCidr, Optional<IpNetwork> serviceC
         Stream<String> overlaps = host.addresses().stream()
                 .filter(address -> nodeAddresses.contains(address.cidr().addressText())
                         || host.link(address.link())
-                                .filter(link -> HOST_KINDS.contains(link.kind()) && link.isEthernet())
+                                .filter(HostNetwork.Link::isPhysical)
                                 .isPresent())
                 .flatMap(address -> overlap(address).stream());
         List<String> details =
