@@ -27,12 +27,13 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import javax.net.ssl.SSLHandshakeException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 @Timeout(120)
@@ -201,12 +202,14 @@ class ServerClientTest {
         }
     }
 
-    @Test
-    void serverOfAnotherCaGetsNoRequest() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"ca", "other"})
+    void serverOfAnotherCaGetsNoRequest(String name) throws Exception {
         serve(response(200, ""), false);
-        var other = new ServerClient(url(server.getLocalPort()), new TestCa("other").clientContext());
+        var other = new ServerClient(url(server.getLocalPort()), new TestCa(name).clientContext());
 
-        assertThat(failure(() -> other.send(ServerRequest.get("/")))).hasCauseInstanceOf(SSLHandshakeException.class);
+        assertThat(failure(() -> other.send(ServerRequest.get("/"))).reason())
+                .isEqualTo(ServerRequestFailed.UNKNOWN_CA);
         assertThat(requests).isEmpty();
     }
 

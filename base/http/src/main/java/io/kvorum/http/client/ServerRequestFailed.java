@@ -3,12 +3,19 @@ package io.kvorum.http.client;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.PKIXReason;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLHandshakeException;
 import tools.jackson.core.JacksonException;
 
 /** Thrown when a server rejects a request, or sends no valid response. The message is for users, and names the server. */
 public final class ServerRequestFailed extends IOException {
+    public static final String UNKNOWN_CA = "the server's certificate is not signed by the cluster's CA";
+
     private final int status;
     private final String reason;
 
@@ -27,12 +34,22 @@ public final class ServerRequestFailed extends IOException {
 
     private static String describe(Throwable cause) {
         return switch (cause) {
+            case SSLHandshakeException rejected when isOfUnknownCa(rejected) -> UNKNOWN_CA;
             case ConnectException _ -> "connection refused";
             case UnknownHostException _ -> "unknown host";
             case JacksonException malformed -> malformed.getOriginalMessage();
             default ->
                 Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
         };
+    }
+
+    private static boolean isOfUnknownCa(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(cause -> cause instanceof CertPathBuilderException
+                        || (cause instanceof CertPathValidatorException invalid
+                                && (invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR
+                                        || invalid.getReason()
+                                                == CertPathValidatorException.BasicReason.INVALID_SIGNATURE)));
     }
 
     /** Returns the HTTP status of a rejection, or else 0. */

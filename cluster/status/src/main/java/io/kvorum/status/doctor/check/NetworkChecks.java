@@ -88,16 +88,19 @@ final class NetworkChecks {
         }
         String tunnel = isWireGuard ? "WireGuard" : "VXLAN";
         int port = isWireGuard ? IpFamily.of(peer.address()).select(51820, 51821) : VXLAN_PORT;
-        Fact<Boolean> vxlan = peer.vxlan();
-        if (vxlan != null && vxlan.reason().startsWith(Peer.MISROUTED)) {
+        Fact<Peer.Tunnel> fact = peer.tunnel();
+        Peer.Tunnel probe = fact == null
+                ? null
+                : result.require(tunnel + " to " + peer.name(), fact).orElse(null);
+        if (probe instanceof Peer.Tunnel.Misrouted(String device)) {
             result.add(new Finding(
                     Severity.ERROR,
-                    "%s does not reach %s through %s: %s".formatted(self, peer.name(), tunnel, vxlan.reason()),
+                    "%s does not reach %s through %s: the route to its pods uses %s"
+                            .formatted(self, peer.name(), tunnel, device),
                     "A routing rule, such as that of a VPN, precedes the pod network's routes; see docs/reference/network.md#vpn-clients.",
                     self,
                     "ip rule"));
-        } else if (vxlan != null
-                && !result.require(tunnel + " to " + peer.name(), vxlan).orElse(true)) {
+        } else if (probe instanceof Peer.Tunnel.Probed(boolean responds) && !responds) {
             result.add(new Finding(
                     Severity.ERROR,
                     "UDP port %d is blocked between %s and %s".formatted(port, self, describe(peer)),

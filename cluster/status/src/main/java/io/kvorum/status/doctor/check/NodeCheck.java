@@ -57,13 +57,20 @@ record NodeCheck(Facts facts) {
                         peer,
                         hasQuorum,
                         contents.filter(known -> known.claims().isEmpty()).isEmpty())));
+        // An agent that reaches no server knows it only by its address.
+        boolean isNamed = !peer.name().equals(peer.address());
         return new Finding(
                 Finding.Severity.ERROR,
                 "%s does not respond to %s"
                         .formatted(NetworkChecks.describe(peer), facts.local().name()),
                 String.join(" ", sentences),
-                facts.local().server() == null ? "a server" : facts.local().name(),
-                "kubectl get pods -A -o wide --field-selector " + FixCommands.quote("spec.nodeName=" + peer.name()));
+                isNamed && facts.local().server() == null
+                        ? "a server"
+                        : facts.local().name(),
+                isNamed
+                        ? "kubectl get pods -A -o wide --field-selector "
+                                + FixCommands.quote("spec.nodeName=" + peer.name())
+                        : "ping -c 3 " + FixCommands.quote(peer.address()));
     }
 
     private static String recovery(Peer peer, boolean hasQuorum, boolean mayHaveData) {

@@ -1,5 +1,6 @@
 package io.kvorum.status.doctor.check;
 
+import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.HostFacts;
 import io.kvorum.status.doctor.facts.LocalNode;
@@ -72,14 +73,35 @@ final class ServiceCheck {
                 .toList();
     }
 
+    /** Finds the reason why an agent's own credentials do not list the nodes. */
     static List<Finding> rejectedAgent(LocalNode local, Fact<JsonNode> nodeList) {
-        return local.server() == null && nodeList.reason().matches("(?s).*\\b(401|Unauthorized)\\b.*")
+        String self = local.name();
+        String reason = local.server() == null ? nodeList.reason() : "";
+        if (reason.matches("(?s).*\\b(401|Unauthorized)\\b.*")) {
+            return List.of(new Finding(
+                    Finding.Severity.ERROR,
+                    "the servers reject the certificate of %s".formatted(self),
+                    "The node was revoked, or another host has taken its name. To join again, uninstall and install the agent; a revoked name needs k3s node allow first.",
+                    self,
+                    "k3s-agent-uninstall.sh"));
+        }
+        String log = "journalctl -u %s -n 20"
+                .formatted(FixCommands.quote(local.service().name()));
+        if (reason.contains(ServerRequestFailed.UNKNOWN_CA)) {
+            return List.of(new Finding(
+                    Finding.Severity.ERROR,
+                    "%s rejects its server: %s".formatted(self, reason),
+                    "A load balancer must pass TLS through. Without one, the server has started another cluster, or the CAs were replaced.",
+                    self,
+                    log));
+        }
+        return reason.endsWith(": is missing")
                 ? List.of(new Finding(
                         Finding.Severity.ERROR,
-                        "the servers reject the certificate of %s".formatted(local.name()),
-                        "The node was revoked, or another host has taken its name. To join again, uninstall and install the agent; a revoked name needs k3s node allow first.",
-                        local.name(),
-                        "k3s-agent-uninstall.sh"))
+                        "%s has not joined a cluster".formatted(self),
+                        "Check --server and the token. The end of its log has the reason.",
+                        self,
+                        log))
                 : List.of();
     }
 

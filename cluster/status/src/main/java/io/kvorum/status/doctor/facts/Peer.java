@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Another node, as this host reaches it.
  *
  * @param ports the results of TCP connections
- * @param vxlan true if the node responds through the VXLAN pod network; null if it is not used
+ * @param tunnel null if the pod network uses none
  * @param pathMtuBytes the largest packet that arrives unfragmented, up to this host's MTU
  */
 public record Peer(
@@ -18,14 +18,11 @@ public record Peer(
         String address,
         boolean isServer,
         SortedMap<Integer, PortState> ports,
-        @Nullable Fact<Boolean> vxlan,
+        @Nullable Fact<Tunnel> tunnel,
         Fact<Integer> pathMtuBytes,
         Fact<ClockOffset> clock) {
     public static final int RAFT_PORT = 2380;
     public static final int KUBELET_PORT = 10250;
-
-    /** Begins the reason of an unknown {@code vxlan} if an interface other than the uplink has the route; its name follows. */
-    public static final String MISROUTED = "the route to its pods uses ";
 
     public Peer {
         ports = Collections.unmodifiableSortedMap(new TreeMap<>(ports));
@@ -36,6 +33,14 @@ public record Peer(
         OPEN,
         REFUSED,
         NO_RESPONSE
+    }
+
+    /** The result of a probe through the pod network's tunnel. */
+    public sealed interface Tunnel {
+        record Probed(boolean responds) implements Tunnel {}
+
+        /** The route to the node's pods uses an interface that is neither the tunnel nor the uplink. */
+        record Misrouted(String device) implements Tunnel {}
     }
 
     /** The amount by which the node's clock is ahead of this host's, and the largest error of that measurement. */

@@ -50,9 +50,9 @@ final class PeerProbe {
         String address = target.address();
         SortedMap<Integer, BoundedCall<Peer.PortState>> ports = new TreeMap<>();
         target.ports().forEach(port -> ports.put(port, BoundedCall.start(LIMIT, () -> connect(address, port))));
-        BoundedCall<Boolean> vxlan = target.vxlanAddress().isEmpty()
+        BoundedCall<Peer.Tunnel> vxlan = target.vxlanAddress().isEmpty()
                 ? null
-                : BoundedCall.start(LIMIT, () -> respondsThroughVxlan(target.vxlanAddress()));
+                : BoundedCall.start(LIMIT, () -> probeTunnel(target.vxlanAddress()));
         var mtu = BoundedCall.start(
                 LIMIT,
                 () -> PathMtu.measure(address, HostProbe.uplink(localAddress).mtuBytes()));
@@ -89,24 +89,25 @@ final class PeerProbe {
     }
 
     /**
-     * Returns true if the node responds to a UDP packet through VXLAN. A refusal also proves that UDP passes in both directions. Sends
-     * no packet if there is no route, because the packet would leave the cluster.
+     * Checks that the node responds through the tunnel. A refusal also proves that UDP passes in both directions. Sends no packet if there
+     * is no route, because the packet would leave the cluster.
      */
-    private boolean respondsThroughVxlan(String address) throws IOException {
+    private Peer.Tunnel probeTunnel(String address) throws IOException {
         try (var route = new DatagramSocket()) {
             route.connect(new InetSocketAddress(address, Peer.KUBELET_PORT));
             NetworkInterface device = NetworkInterface.getByInetAddress(route.getLocalAddress());
             if (device == null || !device.getName().startsWith("flannel")) {
                 NetworkInterface uplink = NetworkInterface.getByInetAddress(InetAddress.ofLiteral(localAddress));
-                throw new IOException(
-                        device == null || uplink == null || device.equals(uplink)
-                                ? "this host has no route to its pods through a tunnel"
-                                : Peer.MISROUTED + device.getName());
+                if (device == null || uplink == null || device.equals(uplink)) {
+                    throw new IOException("this host has no route to its pods through a tunnel");
+                }
+                return new Peer.Tunnel.Misrouted(device.getName());
             }
         }
-        if (IpFamily.IPV6.includes(address)) {
-            return PathMtu.responds(address); // The address is an anycast address too, which may ignore TCP.
-        }
-        return connect(address, Peer.KUBELET_PORT) != Peer.PortState.NO_RESPONSE;
+        // An IPv6 address is an anycast address too, which may ignore TCP.
+        return new Peer.Tunnel.Probed(
+                IpFamily.IPV6.includes(address)
+                        ? PathMtu.responds(address)
+                        : connect(address, Peer.KUBELET_PORT) != Peer.PortState.NO_RESPONSE);
     }
 }

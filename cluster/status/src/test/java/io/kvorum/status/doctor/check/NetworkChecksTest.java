@@ -53,7 +53,7 @@ class NetworkChecksTest {
                 "10.0.0.2",
                 false,
                 new TreeMap<>(Map.of(10250, PortState.OPEN)),
-                Fact.unknown(Peer.MISROUTED + "tailscale0"),
+                Fact.of(new Peer.Tunnel.Misrouted("tailscale0")),
                 Fact.of(1500),
                 Fact.unknown(""));
 
@@ -125,7 +125,7 @@ class NetworkChecksTest {
                 "10.0.0.2",
                 true,
                 new TreeMap<>(Map.of(6443, api, 2380, raft)),
-                Fact.of(hasVxlan),
+                Fact.of(new Peer.Tunnel.Probed(hasVxlan)),
                 Fact.of(1500),
                 Fact.unknown(""));
     }
