@@ -34,7 +34,9 @@ public final class DataDirectoryLock implements AutoCloseable {
         } catch (IOException e) {
             throw new OperatorError("cannot lock %s: %s".formatted(file, e), e);
         }
-        throw new OperatorError("another process is using the data directory %s; stop it first".formatted(dataDir));
+        throw new OperatorError(
+                "another process is using the data directory %s, usually the service k3s or k3s-agent; stop it first"
+                        .formatted(dataDir));
     }
 
     @Override

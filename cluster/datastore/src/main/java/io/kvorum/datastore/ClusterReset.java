@@ -95,7 +95,7 @@ public final class ClusterReset {
         if (wanted == null) {
             storageVersion.rejectNewer();
             notes.accept(
-                    "no snapshot is restored, because --cluster-reset-restore-path is empty; the server keeps its data");
+                    "keeping this server's data; a snapshot is restored only if --cluster-reset-restore-path names one");
             if (SelectedDatastore.presentFile(config).isPresent()) {
                 notes.accept("migrating the cluster from SQLite to embedded etcd with this server as the only member");
                 new MigrationRequest(config.serverDirectory()).order();

@@ -424,7 +424,7 @@ public enum ProblemKind {
             ADVICE,
             TENANT,
             "Set backup-target on all servers; see docs/operating/backups.md. If a claim needs no backup, annotate it with kvorum.io/backup=false.",
-            new Doctor("backups", "k3s backup save")),
+            new Doctor("backups", "kubectl get pvc -A")),
     BACKUP_SECOND_WRITER(
             "BackupSecondWriter",
             WARNING,

@@ -58,11 +58,10 @@ final class NodeCertificateFiles {
                     && isNamed(leaf, commonName)
                     && holds(leaf, names);
             return isOurs ? Optional.of(new Identity(keys.getPrivate(), chain)) : Optional.empty();
-        } catch (PkiException damaged) {
+        } catch (PkiException _) {
             LOG.atWarn()
                     .addKeyValue("file", certificateFile)
-                    .addKeyValue("why", damaged.getMessage())
-                    .log("the certificate on disk is unusable, requesting a new one");
+                    .log("the certificate or its key on disk is unusable, requesting a new one");
             return Optional.empty();
         }
     }

@@ -211,8 +211,11 @@ final class ClaimedVolumes {
     private ClaimedVolume claimed(Pod pod, String claimName) {
         String namespace = pod.getMetadata().getNamespace();
         ClaimedVolume claimed = objects.claim(namespace, claimName)
-                .orElseThrow(() -> new SetupFailed(
-                        REASON, "persistentvolumeclaim \"" + claimName + "\" is not bound to a volume"));
+                .orElseThrow(
+                        () -> new SetupFailed(
+                                REASON,
+                                "persistentvolumeclaim \"" + claimName
+                                        + "\" is not bound to a volume; if it waits for its first consumer, replace the pod's nodeName with a nodeSelector"));
         if (!VolumeMatch.isFor(claimed.volume(), claimed.claim())) {
             ObjectReference owner = claimed.volume().getSpec().getClaimRef();
             throw rejected(
