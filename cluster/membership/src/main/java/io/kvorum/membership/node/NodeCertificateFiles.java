@@ -58,10 +58,12 @@ final class NodeCertificateFiles {
                     && isNamed(leaf, commonName)
                     && holds(leaf, names);
             return isOurs ? Optional.of(new Identity(keys.getPrivate(), chain)) : Optional.empty();
-        } catch (PkiException _) {
+        } catch (PkiException damaged) {
+            // The remedy after the semicolon does not apply to a file that the node replaces itself.
             LOG.atWarn()
                     .addKeyValue("file", certificateFile)
-                    .log("the certificate or its key on disk is unusable, requesting a new one");
+                    .addKeyValue("why", String.valueOf(damaged.getMessage()).replaceFirst(";.*", ""))
+                    .log("the certificate on disk is unusable, requesting a new one");
             return Optional.empty();
         }
     }
