@@ -122,6 +122,7 @@ final class CommandsTestedElsewhere {
         reasons.put("k3s site set coredns-pods=true", "CoreDnsTest uses the flag, and UnattendedSiteTest the command");
         reasons.put("dist/release --add DIRECTORY", "needs newer components than the package sources have");
         reasons.put("k3s crictl", "ContainerRuntimeTest runs crictl with an external runtime");
+        reasons.put("k3s crictl rmi --prune", "crictl's CommandsTest runs it");
         reasons.put("k3s secrets-encrypt", "names the command, whose subcommands this test runs");
         reasons.put("kubectl get pods", "most end-to-end tests run it");
         reasons.put("k3s notify test", "NotificationsTest runs it");

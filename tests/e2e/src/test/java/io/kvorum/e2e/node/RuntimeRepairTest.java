@@ -51,14 +51,16 @@ class RuntimeRepairTest {
                       volumes: [{name: site, image: {reference: "%1$s"}}]
                 """.formatted(IMAGE));
         awaitOneServingContainer();
-        awaitSavedImage();
+        awaitSavedImages();
     }
 
-    private static void awaitSavedImage() {
+    private static void awaitSavedImages() {
         Await.until(
-                "the saved image name",
+                "the saved image names",
                 LIMIT,
-                () -> run("cat image-names || true").contains(IMAGE));
+                () -> run(Distribution.program("ctr") + " images list -q")
+                        .lines()
+                        .allMatch(run("cat image-names || true")::contains));
         Await.until(
                 "a synced image", LIMIT, () -> run("cat images-on-disk || true").contains("sha256:"));
     }
@@ -67,6 +69,7 @@ class RuntimeRepairTest {
     void damagedDatabasesAreRebuilt() {
         for (String damage : List.of(
                 ": >*.bolt/meta.db", "truncate -s 8192 *.overlayfs/metadata.db", "rm -r *.overlayfs/snapshots/*")) {
+            awaitSavedImages();
             String before = run(PROCESSES);
 
             restartAfter(damage);
@@ -99,7 +102,7 @@ class RuntimeRepairTest {
         assertThat(run(PROCESSES)).doesNotContain(before);
         run(Distribution.program("ctr") + " images import /run/image.tar");
         awaitOneServingContainer();
-        awaitSavedImage();
+        awaitSavedImages();
     }
 
     @Test
