@@ -3,6 +3,7 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <pthread.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -28,4 +29,15 @@ int clock_gettime(clockid_t clock, struct timespec *time) {
   int result = next(clock, time);
   if (result == 0 && offset && clock == CLOCK_REALTIME) time->tv_sec += *offset;
   return result;
+}
+
+/* The kernel compares a deadline with the real clock, so a thread that parks until a shifted time would spin. */
+int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex, const struct timespec *deadline) {
+  static int (*next)(pthread_cond_t *, pthread_mutex_t *, const struct timespec *);
+  if (!next) next = dlvsym(RTLD_NEXT, "pthread_cond_timedwait", "GLIBC_2.3.2"); /* x86-64 also has an older version. */
+  if (!next) next = dlsym(RTLD_NEXT, "pthread_cond_timedwait");
+  struct timespec real = *deadline;
+  /* A deadline on the monotonic clock counts from the boot, and is much smaller. */
+  if (offset && real.tv_sec > 1000000000) real.tv_sec -= *offset;
+  return next(condition, mutex, &real);
 }
