@@ -62,6 +62,19 @@ class StartFailureTest {
     }
 
     @Test
+    void aDataDiskThatIsNotMountedIsNamed() {
+        run("""
+                mkdir /tmp/disk && mount -t tmpfs disk /tmp/disk || exit
+                %s server --data-dir /tmp/disk/k3s --disable-agent &
+                until grep -qs /tmp/disk /etc/rancher/node/data-mount; do kill -0 $! && sleep 0.1 || exit; done
+                kill $! && wait; umount /tmp/disk
+                """).expectSuccess();
+
+        assertThat(onlyLine(run("exec %s server --data-dir /tmp/disk/k3s --disable-agent")))
+                .contains("not mounted at /tmp/disk");
+    }
+
+    @Test
     void anAddressOfAnotherHostIsReported() {
         assertThat(onlyLine(run("exec %s server --data-dir /tmp/address --disable-agent --node-ip 192.0.2.1")))
                 .contains("192.0.2.1");
