@@ -4,13 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
+import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class BootCheckTest {
     private Duration now = Duration.ZERO;
     private boolean hasStartingPods = true;
-    private final BootCheck check = new BootCheck(true, () -> now.toNanos());
+    private Path marker;
+    private BootCheck check;
+
+    @BeforeEach
+    void boot(@TempDir Path run) {
+        marker = run.resolve("k3s/pods-starting");
+        check = new BootCheck(true, marker, () -> now.toNanos());
+    }
 
     @Test
     void rebootIsAProblemUntilThePodsHaveBeenReadyOnce() {
@@ -33,7 +43,13 @@ class BootCheckTest {
     }
 
     @Test
-    void restartOfTheProcessIsNoProblem() {
-        assertThat(new BootCheck(false, () -> 0).problems()).isEmpty();
+    void restartOfTheNodeIsAProblemOnlyUntilThePodsHaveReturned() {
+        var restarted = new BootCheck(false, marker, () -> 0);
+        assertThat(restarted.problems()).hasSize(1);
+
+        restarted.follow(() -> false);
+
+        assertThat(restarted.problems()).isEmpty();
+        assertThat(new BootCheck(false, marker, () -> 0).problems()).isEmpty();
     }
 }
