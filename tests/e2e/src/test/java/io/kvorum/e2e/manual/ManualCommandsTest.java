@@ -187,7 +187,7 @@ final class ManualCommandsTest {
                 () -> machines.journal("h3"));
         machines.awaitWhole("h1", 2, "h3");
         assertThat(machines.root("h3", "cat /var/lib/rancher/k3s/agent/etc/containerd/certs.d/docker.io/hosts.toml"))
-                .contains("https://mirror.shop.local:5000", "mirror-ca.pem");
+                .contains("http://127.0.0.1:", "override_path = true", "mirror-ca.pem");
         assertThat(machines.root("h3", "cat /var/lib/rancher/k3s/agent/etc/containerd/config.toml"))
                 .contains("till", "SECRET");
 
