@@ -1,11 +1,15 @@
 package io.kvorum.http;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -49,11 +53,16 @@ final class JettyListener {
     private static final int RESPONSE_HEADER_BYTES = 32 * 1024;
     private static final Duration LAST_WORDS = Duration.ofSeconds(2);
 
+    private static final Duration ACCEPTOR_LIMIT = Duration.ofSeconds(5);
+
     private final HttpConfig config;
     private final InFlightRequests running = new InFlightRequests();
     private final ClientConnections connections;
     private final LongAdder failedHandshakes = new LongAdder();
     private final Server server;
+    /** Each acceptor holds the read lock while it waits for a connection. */
+    private final ReadWriteLock accepting = new ReentrantReadWriteLock();
+
     private final List<ServerConnector> connectors = new ArrayList<>();
 
     JettyListener(HttpConfig config, @Nullable Tls tls, Endpoint endpoint) {
@@ -101,12 +110,24 @@ final class JettyListener {
         return connections.abort(filter);
     }
 
-    /** Sends GOAWAY on HTTP/2 connections, and closes those of HTTP/1.1 after their next response. */
+    /** Releases the ports. Sends GOAWAY on HTTP/2 connections, and closes those of HTTP/1.1 after their next response. */
     void rejectNew() {
         closeConnectors();
         connectors.forEach(connector -> {
             var _ = Graceful.shutdown(connector);
         });
+        awaitAcceptors();
+    }
+
+    /** The kernel keeps a closed socket bound until the thread that waits in accept(2) has returned. */
+    private void awaitAcceptors() {
+        try {
+            if (accepting.writeLock().tryLock(ACCEPTOR_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+                accepting.writeLock().unlock();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     boolean stop(Duration deadline) {
@@ -153,6 +174,16 @@ final class JettyListener {
         ConnectionFactory[] factories =
                 tls == null ? new ConnectionFactory[] {new EagerChunkTermination(http)} : secure(http, tls);
         ServerConnector connector = new ServerConnector(server, 1, 1, factories) {
+            @Override
+            public void accept(int acceptor) throws IOException {
+                accepting.readLock().lock();
+                try {
+                    super.accept(acceptor);
+                } finally {
+                    accepting.readLock().unlock();
+                }
+            }
+
             @Override
             protected void onEndPointOpened(EndPoint socket) {
                 super.onEndPointOpened(socket);

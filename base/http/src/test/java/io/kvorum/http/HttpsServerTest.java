@@ -14,7 +14,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -393,14 +392,6 @@ class HttpsServerTest {
 
             closing.rejectNew();
 
-            // The kernel keeps the port open until the acceptor thread has returned from accept().
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-            assertThatThrownBy(() -> {
-                        while (System.nanoTime() - deadline < 0) {
-                            new Socket("127.0.0.1", port).close();
-                        }
-                    })
-                    .isInstanceOf(SocketException.class);
             assertThatThrownBy(() -> new Socket("127.0.0.1", port)).isInstanceOf(ConnectException.class);
             ask(inside);
             assertThat(inside.getInputStream().read()).isEqualTo(-1);
