@@ -64,14 +64,14 @@ class StartFailureTest {
     @Test
     void aDataDiskThatIsNotMountedIsNamed() {
         run("""
-                mkdir /tmp/disk && mount -t tmpfs disk /tmp/disk || exit
-                %s server --data-dir /tmp/disk/k3s --disable-agent &
-                until grep -qs /tmp/disk /etc/rancher/node/data-mount; do kill -0 $! && sleep 0.1 || exit; done
-                kill $! && wait; umount /tmp/disk
+                mkdir /var/lib/disk && mount -t tmpfs disk /var/lib/disk || exit
+                %s server --data-dir /var/lib/disk/k3s --disable-agent &
+                until grep -qs /var/lib/disk /etc/rancher/node/data-mount; do kill -0 $! && sleep 0.1 || exit; done
+                kill $! && wait; umount /var/lib/disk
                 """).expectSuccess();
 
-        assertThat(onlyLine(run("exec %s server --data-dir /tmp/disk/k3s --disable-agent")))
-                .contains("not mounted at /tmp/disk");
+        assertThat(onlyLine(run("exec %s server --data-dir /var/lib/disk/k3s --disable-agent")))
+                .contains("not mounted at /var/lib/disk");
     }
 
     @Test
