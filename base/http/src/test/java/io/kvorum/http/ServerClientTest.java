@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLHandshakeException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -208,8 +209,10 @@ class ServerClientTest {
         serve(response(200, ""), false);
         var other = new ServerClient(url(server.getLocalPort()), new TestCa(name).clientContext());
 
-        assertThat(failure(() -> other.send(ServerRequest.get("/"))).reason())
-                .isEqualTo(ServerRequestFailed.UNKNOWN_CA);
+        ServerRequestFailed failure = failure(() -> other.send(ServerRequest.get("/")));
+
+        assertThat(failure).hasCauseInstanceOf(SSLHandshakeException.class);
+        assertThat(failure.reason()).isEqualTo(ServerRequestFailed.UNKNOWN_CA);
         assertThat(requests).isEmpty();
     }
 
