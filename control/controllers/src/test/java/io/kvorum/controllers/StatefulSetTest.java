@@ -38,15 +38,8 @@ class StatefulSetTest {
     @Test
     void aPodThatKeepsFailingIsReplacedWithABackoff() {
         long startNanos = System.nanoTime();
-        api.create(new StatefulSetBuilder()
-                .withNewMetadata()
-                .withNamespace("default")
-                .withName("db")
-                .endMetadata()
-                .withNewSpec()
-                .withNewSelector()
-                .addToMatchLabels("app", "db")
-                .endSelector()
+        api.create(set(1).edit()
+                .editSpec()
                 .withTemplate(cluster.template("db", "fails:1"))
                 .endSpec()
                 .build());

@@ -1,5 +1,6 @@
 package io.kvorum.server.health;
 
+import io.kvorum.kubelet.registry.RegistriesFile;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
 import java.io.IOException;
@@ -10,9 +11,6 @@ import java.util.zip.CRC32C;
 
 /** Reports a {@code registries.yaml} that differs from the one with which the node started. Immutable. */
 record RegistriesChange(Path file, long loadedChecksum) {
-    /** A larger file is not loaded. */
-    private static final int LIMIT_BYTES = 1 << 20;
-
     static RegistriesChange since(Path file) {
         return new RegistriesChange(file, checksum(file));
     }
@@ -29,7 +27,7 @@ record RegistriesChange(Path file, long loadedChecksum) {
         var checksum = new CRC32C();
         if (Files.isRegularFile(file)) {
             try (var content = Files.newInputStream(file)) {
-                checksum.update(content.readNBytes(LIMIT_BYTES));
+                checksum.update(content.readNBytes(RegistriesFile.LIMIT_BYTES));
             } catch (IOException _) {
                 // The start and `k3s check-config` report the error.
             }

@@ -29,7 +29,9 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * node still starts. Only an invalid {@code rewrite} is an {@link OperatorError}. Not thread-safe.
  */
 public final class RegistriesFile {
-    private static final int LIMIT_BYTES = 1 << 20;
+    /** A larger file is ignored. */
+    public static final int LIMIT_BYTES = 1 << 20;
+
     private static final Pattern REGISTRY =
             Pattern.compile("\\*|[A-Za-z0-9]([A-Za-z0-9._-]*)(:[0-9]+)?|\\[[0-9A-Fa-f:]+\\](:[0-9]+)?");
     private static final Pattern URL = Pattern.compile("^https?://");
