@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and writes PEM keys and certificates. Keys are written as K3s does, SEC1 for EC and PKCS#1 for RSA; PKCS#8 is also read. */
 public final class Pem {
-    private static final String FROM_ELSEWHERE = "; copy it from another server of the cluster, or from a backup";
+    private static final String FROM_ELSEWHERE = "copy it from another server of the cluster, or from a backup";
 
     private Pem() {}
 
@@ -102,10 +102,10 @@ public final class Pem {
         try {
             certificates = parsed(read(file));
         } catch (IOException | CertificateException e) {
-            throw new PkiException(file, "is corrupt" + FROM_ELSEWHERE, e);
+            throw new PkiException(file, "is corrupt", FROM_ELSEWHERE, e);
         }
         if (certificates.isEmpty()) {
-            throw new PkiException(file, "contains no certificate" + FROM_ELSEWHERE);
+            throw new PkiException(file, "contains no certificate", FROM_ELSEWHERE, null);
         }
         return certificates;
     }
@@ -160,10 +160,10 @@ public final class Pem {
         try {
             pairs = parsedKeyPairs(read(file));
         } catch (IOException | IllegalArgumentException e) {
-            throw new PkiException(file, "is corrupt; restore it from a backup", e);
+            throw new PkiException(file, "is corrupt", "restore it from a backup", e);
         }
         if (pairs.isEmpty()) {
-            throw new PkiException(file, "contains no private key" + FROM_ELSEWHERE);
+            throw new PkiException(file, "contains no private key", FROM_ELSEWHERE, null);
         }
         return pairs;
     }

@@ -17,8 +17,9 @@ public final class SecretFile {
             if (!mode.endsWith("------")) {
                 throw new PkiException(
                         file,
-                        "contains a secret but is readable by other users (mode %s); run chmod 600 on it"
-                                .formatted(mode));
+                        "contains a secret but is readable by other users (mode %s)".formatted(mode),
+                        "run chmod 600 on it",
+                        null);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the mode of " + file, e);

@@ -59,10 +59,9 @@ final class NodeCertificateFiles {
                     && holds(leaf, names);
             return isOurs ? Optional.of(new Identity(keys.getPrivate(), chain)) : Optional.empty();
         } catch (PkiException damaged) {
-            // The remedy after the semicolon does not apply to a file that the node replaces itself.
             LOG.atWarn()
                     .addKeyValue("file", certificateFile)
-                    .addKeyValue("why", String.valueOf(damaged.getMessage()).replaceFirst(";.*", ""))
+                    .addKeyValue("why", damaged.problem())
                     .log("the certificate on disk is unusable, requesting a new one");
             return Optional.empty();
         }
