@@ -212,7 +212,8 @@ class ServerClientTest {
         ServerRequestFailed failure = failure(() -> other.send(ServerRequest.get("/")));
 
         assertThat(failure).hasCauseInstanceOf(SSLHandshakeException.class);
-        assertThat(failure.reason()).isEqualTo(ServerRequestFailed.UNKNOWN_CA);
+        assertThat(failure.isOfUnknownCa()).isTrue();
+        assertThat(failure.reason()).isEqualTo("the server's certificate is not signed by the cluster's CA");
         assertThat(requests).isEmpty();
     }
 

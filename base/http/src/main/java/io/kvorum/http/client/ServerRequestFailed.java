@@ -14,8 +14,6 @@ import tools.jackson.core.JacksonException;
 
 /** Thrown when a server rejects a request, or sends no valid response. The message is for users, and names the server. */
 public final class ServerRequestFailed extends IOException {
-    public static final String UNKNOWN_CA = "the server's certificate is not signed by the cluster's CA";
-
     private final int status;
     private final String reason;
 
@@ -34,7 +32,8 @@ public final class ServerRequestFailed extends IOException {
 
     private static String describe(Throwable cause) {
         return switch (cause) {
-            case SSLHandshakeException rejected when isOfUnknownCa(rejected) -> UNKNOWN_CA;
+            case SSLHandshakeException rejected
+            when hasNoTrustedChain(rejected) -> "the server's certificate is not signed by the cluster's CA";
             case ConnectException _ -> "connection refused";
             case UnknownHostException _ -> "unknown host";
             case JacksonException malformed -> malformed.getOriginalMessage();
@@ -43,7 +42,7 @@ public final class ServerRequestFailed extends IOException {
         };
     }
 
-    private static boolean isOfUnknownCa(Throwable failure) {
+    private static boolean hasNoTrustedChain(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .anyMatch(cause -> cause instanceof CertPathBuilderException
                         || (cause instanceof CertPathValidatorException invalid
@@ -74,6 +73,11 @@ public final class ServerRequestFailed extends IOException {
     /** Returns true if nothing listens on the server's port. */
     public boolean isRefused() {
         return getCause() instanceof ConnectException;
+    }
+
+    /** Returns true if the server's certificate is not signed by the cluster's CA. */
+    public boolean isOfUnknownCa() {
+        return getCause() instanceof SSLHandshakeException rejected && hasNoTrustedChain(rejected);
     }
 
     /** Returns true if the request exceeded its deadline. The server may still carry it out. */

@@ -5,7 +5,9 @@ import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.HostFacts;
 import io.kvorum.status.doctor.facts.LocalNode;
 import io.kvorum.status.doctor.probe.HostProbe;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -75,9 +77,12 @@ final class ServiceCheck {
 
     /** Finds the reason why an agent's own credentials do not list the nodes. */
     static List<Finding> rejectedAgent(LocalNode local, Fact<JsonNode> nodeList) {
+        if (local.server() != null) {
+            return List.of();
+        }
         String self = local.name();
-        String reason = local.server() == null ? nodeList.reason() : "";
-        if (reason.matches("(?s).*\\b(401|Unauthorized)\\b.*")) {
+        Optional<ServerRequestFailed> request = nodeList.cause(ServerRequestFailed.class);
+        if (request.filter(failed -> failed.status() == 401).isPresent()) {
             return List.of(new Finding(
                     Finding.Severity.ERROR,
                     "the servers reject the certificate of %s".formatted(self),
@@ -87,15 +92,15 @@ final class ServiceCheck {
         }
         String log = "journalctl -u %s -n 20"
                 .formatted(FixCommands.quote(local.service().name()));
-        if (reason.contains(ServerRequestFailed.UNKNOWN_CA)) {
+        if (request.filter(ServerRequestFailed::isOfUnknownCa).isPresent()) {
             return List.of(new Finding(
                     Finding.Severity.ERROR,
-                    "%s rejects its server: %s".formatted(self, reason),
+                    "%s rejects its server: %s".formatted(self, nodeList.reason()),
                     "A load balancer must pass TLS through. Without one, the server has started another cluster, or the CAs were replaced.",
                     self,
                     log));
         }
-        return reason.endsWith(": is missing")
+        return nodeList.cause(NoSuchFileException.class).isPresent()
                 ? List.of(new Finding(
                         Finding.Severity.ERROR,
                         "%s has not joined a cluster".formatted(self),

@@ -3,6 +3,7 @@ package io.kvorum.status.doctor.probe;
 import io.kvorum.http.client.ServerClient;
 import io.kvorum.http.client.ServerJson;
 import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.http.client.ServerResponse;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.UrlHost;
@@ -86,8 +87,10 @@ final class ClusterClient {
             throw new IOException("%s runs a release without %s".formatted(server.getAuthority(), path));
         }
         if (response.status() != 200) {
-            throw new IOException(
-                    "%s responded to %s with status %d".formatted(server.getAuthority(), path, response.status()));
+            throw new ServerRequestFailed(
+                    response.status(),
+                    "%s responded to %s with ".formatted(server.getAuthority(), path),
+                    "status " + response.status());
         }
         // Unlike ServerJson, this rejects a missing measurement, which would otherwise be reported as zero.
         return JsonMapper.shared().readValue(response.text(), type);
@@ -101,7 +104,7 @@ final class ClusterClient {
 
     private ServerResponse send(URI server, ServerRequest request) throws IOException {
         return client.known()
-                .orElseThrow(() -> new IOException(client.reason()))
+                .orElseThrow(() -> new IOException(client.reason(), client.failure()))
                 .at(server)
                 .exchange(request.within(LIMIT)
                         .connectingWithin(CONNECT_LIMIT, CONNECT_LIMIT)
