@@ -112,6 +112,11 @@ public final class PodCgroups {
         }
     }
 
+    /** The number of the pod's processes that the OOM killer has ended. It is 0 unless each kill ends a container. */
+    public long oomKills(Pod pod) {
+        return killsWholeContainers() ? cgroups.files().oomKills(path(pod)) : 0;
+    }
+
     private boolean killsWholeContainers() {
         return cgroups.files().isUnified()
                 && !settings.singleProcessOomKill()

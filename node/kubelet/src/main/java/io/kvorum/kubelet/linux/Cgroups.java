@@ -50,6 +50,13 @@ public final class Cgroups {
         return Collections.indexOfSubList(events, List.of("populated", "1")) >= 0;
     }
 
+    /** The number of processes that the OOM killer has ended in the cgroup and below it, also in removed ones; always 0 on cgroup v1. */
+    public long oomKills(String path) {
+        List<String> events = words(file(path, "memory.events"));
+        int key = events.indexOf("oom_kill");
+        return key < 0 ? 0 : Long.parseLong(events.get(key + 1));
+    }
+
     /** Creates or updates a cgroup. Values for controllers that the kernel lacks are skipped. */
     public void create(String path, CgroupValues values) {
         for (Path hierarchy : hierarchies()) {

@@ -103,7 +103,9 @@ final class PodWorker {
         this.desired = desired;
         this.ref = PodRef.of(desired);
         this.observer = owner.observer();
-        this.observation = new ObservationCache(previous -> observer.observe(ref.uid(), previous));
+        var oomKills = new OomKillDetector(context.cgroups());
+        this.observation =
+                new ObservationCache(previous -> oomKills.correct(pod(), observer.observe(ref.uid(), previous)));
         this.publisher = owner.publisher();
         this.tracker = new DesiredStateTracker(context.events());
         this.actions = new PodActions(context, ref);

@@ -39,6 +39,26 @@ public record ObservedContainer(
         return state == State.EXITED;
     }
 
+    public ObservedContainer withReason(String exitReason) {
+        return new ObservedContainer(
+                id,
+                sandboxId,
+                name,
+                attempt,
+                state,
+                createdAt,
+                startedAt,
+                finishedAt,
+                exitCode,
+                exitReason,
+                message,
+                image,
+                imageRef,
+                definition,
+                logPath,
+                user);
+    }
+
     boolean succeeded() {
         return isExited() && exitCode == 0;
     }
