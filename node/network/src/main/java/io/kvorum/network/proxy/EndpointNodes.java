@@ -90,6 +90,10 @@ final class EndpointNodes {
                         .findFirst());
     }
 
+    boolean isLocal(Endpoint endpoint) {
+        return of(endpoint).filter(ownNode::equals).isPresent();
+    }
+
     /** The other nodes that host Service endpoints, with the address to probe. */
     SortedMap<String, InetSocketAddress> others(List<EndpointSlice> slices) {
         Set<String> names = new HashSet<>();

@@ -3,6 +3,7 @@ package io.kvorum.network.proxy;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import io.kvorum.network.RuleValues;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -42,17 +43,31 @@ final class UsableEndpoints {
      * Adds the slices of the API servers, which serve before their nodes have reported any pods.
      *
      * @param stopped the nodes whose process does not run; they are used only if there is no other server
-     * @param ownServer used if all listed servers are unreachable, because a server cannot list itself without a quorum
+     * @param ownServer used if all listed servers are unreachable or the list is outdated, because a server cannot list itself without
+     *     a quorum
      */
     void addApiServers(List<EndpointSlice> stored, Set<String> stopped, Optional<String> ownServer) {
-        boolean hasAlternative = endpoints(stored).anyMatch(each -> isUsable(each) && !isOn(stopped, each));
-        add(stored, hasAlternative ? stopped : Set.of());
-        if (!stored.isEmpty() && endpoints(stored).noneMatch(this::isUsable)) {
+        List<EndpointSlice> listed =
+                ownServer.filter(address -> predatesAddress(stored, address)).isPresent() ? List.of() : stored;
+        boolean hasAlternative = endpoints(listed).anyMatch(each -> isUsable(each) && !isOn(stopped, each));
+        add(listed, hasAlternative ? stopped : Set.of());
+        if (!stored.isEmpty() && endpoints(listed).noneMatch(this::isUsable)) {
             ownServer
                     .map(address -> new EndpointBuilder().withAddresses(address).build())
                     .ifPresent(own -> slices.add(
                             stored.getFirst().edit().withEndpoints(own).build()));
         }
+    }
+
+    /** Returns true if the slices list this server's previous address. The other servers' addresses have then often changed too. */
+    private boolean predatesAddress(List<EndpointSlice> apiServers, String ownAddress) {
+        List<String> listed = RuleValues.addresses(endpoints(apiServers)
+                .flatMap(each -> each.getAddresses().stream())
+                .toList());
+        return endpoints(apiServers).anyMatch(nodes::isLocal)
+                && RuleValues.address(ownAddress)
+                        .filter(own -> !listed.contains(own))
+                        .isPresent();
     }
 
     /** Copies a slice with avoided endpoints, because the slices of other Services may share its instances. */

@@ -53,6 +53,17 @@ class UsableEndpointsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"fd00::1,fd00::9,fd00::9", "fd00::1,FD00:0::1,fd00::1 up"})
+    void serverUsesOnlyItselfWhileItIsListedWithItsPreviousAddress(String listed, String actual, String expected) {
+        List<EndpointSlice> stored = on("own up");
+        stored.getFirst().getEndpoints().getFirst().setAddresses(List.of(listed));
+
+        endpoints.addApiServers(stored, Set.of(), Optional.of(actual));
+
+        assertThat(usable()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
     @CsvSource({"stopped up,up", "off stopped,stopped"})
     void aStoppedApiServerIsUsedOnlyWithoutAnAlternative(String nodes, String expected) {
         endpoints.addApiServers(on(nodes), Set.of("stopped"), Optional.empty());

@@ -73,6 +73,13 @@ class MovedSiteTest {
         HOSTS.forEach(lab::powerOff);
 
         moveWhileOff("h1", 41);
+        Await.until(
+                "the Service kubernetes without a quorum",
+                SOON,
+                () -> lab.exec("h1", SOON, "curl", "-ks", "--noproxy", "*", "-m", "2", "https://10.43.0.1/livez")
+                                .exitCode()
+                        == 0,
+                () -> cluster.log("h1"));
         moveWhileOff("h2", 42);
         moveWhileOff("h3", 43);
 
