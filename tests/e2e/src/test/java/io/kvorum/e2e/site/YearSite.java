@@ -43,6 +43,8 @@ final class YearSite implements FaultSource, AutoCloseable {
     private int retention = 10;
     /** The version of the running upgrade, or the name of the Node that is being replaced. */
     private String subject = "";
+    /** The hosts' releases before the running upgrade. They differ if a host was reinstalled after an upgrade. */
+    private Set<String> previousReleases = Set.of();
 
     YearSite(SystemdHosts hosts, Site site, Receiver receiver) throws IOException {
         this.hosts = hosts;
@@ -140,6 +142,7 @@ final class YearSite implements FaultSource, AutoCloseable {
                         site.run(host, "cat /etc/rancher/node/id").strip()));
             case HARMFUL_UPGRADE -> expectRollback(releases.publishWithoutPodNetwork());
             case INTERRUPTED_UPGRADE -> {
+                previousReleases = depot.releases();
                 subject = releases.publishVariant("");
                 run(host, "k3s upgrade --no-wait --version " + subject);
             }
@@ -237,10 +240,12 @@ final class YearSite implements FaultSource, AutoCloseable {
         site.powerOff(List.of(host));
         site.powerOn(List.of(host));
         depot.await(host, "k3s upgrade --status | grep -E 'is complete|run as before'", subject);
-        if (attempt(host, "k3s upgrade --status").exitCode() != 0) {
+        if (attempt(host, "k3s upgrade --status").exitCode() == 0) {
+            assertThat(depot.releases()).containsExactly(ReleaseServer.hashOf(subject));
+        } else {
             acknowledgeFailedUpgrade(subject);
+            assertThat(depot.releases()).isEqualTo(previousReleases);
         }
-        assertThat(depot.releases()).hasSize(1);
     }
 
     private void acknowledgeFailedUpgrade(String version) {
