@@ -126,9 +126,9 @@ public final class Kubelet implements AutoCloseable {
                 () -> ImageAdvisories.of(context.runtime().cri()));
     }
 
-    /** Returns true while one of this node's pods is not ready, whatever its stored status says. */
+    /** Returns true while one of this node's pods is not ready, or the API server has not stored yet that it is. */
     public boolean hasStartingPods() {
-        return network.checks().hasStartingPods();
+        return podRuntime.workers().hasStartingPods();
     }
 
     private static void createDirectories(KubeletConfig config) {

@@ -117,10 +117,6 @@ final class NetworkChecks implements AutoCloseable {
         }
     }
 
-    boolean hasStartingPods() {
-        return parts.pods().hasStartingPods();
-    }
-
     /** Returns the reason why the node is not Ready, if its pods can reach no Service at all. */
     Optional<String> missingRules() {
         return parts.proxy()

@@ -171,6 +171,10 @@ public final class PodWorkers implements AutoCloseable {
                 .allMatch(pod -> publisher.isReported(pod.getMetadata().getUid()));
     }
 
+    public boolean hasStartingPods() {
+        return publisher.hasStartingPods();
+    }
+
     /** Returns the reason of each pod that waits for a quorum, by {@code namespace/name}. */
     public SortedMap<String, String> waitingPods() {
         SortedMap<String, String> reasons = new TreeMap<>();

@@ -3,6 +3,7 @@ package io.kvorum.kubelet.pod;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.kvorum.client.objects.PodState;
 import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.node.ApiOutage;
 import io.kvorum.model.task.BackgroundTask;
@@ -80,6 +81,20 @@ final class StatusPublisher implements AutoCloseable {
     boolean isReported(String uid) {
         Sender sender = senders.get(uid);
         return delivered.containsKey(uid) || (sender != null && sender.isRejected);
+    }
+
+    /** Returns true while a pod is not ready, or its readiness is undelivered: until then, other nodes send it no traffic. */
+    boolean hasStartingPods() {
+        // This order misses no pod, because publish() records a status before it updates the local pods.
+        return localPods.hasStartingPods()
+                || actual.entrySet().stream()
+                        .anyMatch(pod -> isReady(pod.getValue()) && !isReady(delivered.get(pod.getKey())));
+    }
+
+    private static boolean isReady(@Nullable PodStatus status) {
+        Pod pod = new Pod();
+        pod.setStatus(status);
+        return PodState.isReady(pod);
     }
 
     void retryNow() {
