@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Records the status of each server, and acts as a client inside the network namespace of each host's Traefik pod. Thread-safe. */
 final class HealthObserver implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(3);
-    private static final String STATUS = """
+    static final String STATUS = """
             cd /var/lib/rancher/k3s/server/tls
             curl -sf --noproxy '*' --max-time 8 --cacert server-ca.crt --cert client-admin.crt --key client-admin.key https://127.0.0.1:6443/v1-k3s/status
             """;

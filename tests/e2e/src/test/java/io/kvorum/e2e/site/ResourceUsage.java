@@ -7,13 +7,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Samples the server processes, and detects growth during the life of each. Not thread-safe. */
 final class ResourceUsage {
     private static final int MINIMUM_SAMPLES = 12;
     private static final double TOLERANCE = 1.15;
 
-    private record Sample(long memoryMib, long threads, long descriptors) {}
+    private record Sample(long memoryMib, long threads, long descriptors, boolean isLeader) {}
 
     private final Map<String, List<Sample>> samplesByProcess = new TreeMap<>();
 
@@ -27,10 +29,18 @@ final class ResourceUsage {
                 ls fd | wc -l
                 """.formatted(site.cluster().pid(host))).lines().toList();
         String process = "the server on %s (start tick %s)".formatted(host, fields.getFirst());
-        var sample =
-                new Sample(Long.parseLong(fields.get(1)), Long.parseLong(fields.get(2)), Long.parseLong(fields.get(3)));
+        var sample = new Sample(
+                Long.parseLong(fields.get(1)),
+                Long.parseLong(fields.get(2)),
+                Long.parseLong(fields.get(3)),
+                isLeader(site, host));
         samplesByProcess.computeIfAbsent(process, _ -> new ArrayList<>()).add(sample);
         System.out.printf("   %s: %s%n", process, sample);
+    }
+
+    private static boolean isLeader(Site site, String host) {
+        JsonNode status = JsonMapper.shared().readTree(site.run(host, HealthObserver.STATUS.strip() + " || echo {}"));
+        return status.has("reportedBy") && status.path("reportedBy").equals(status.at("/quorum/leader"));
     }
 
     boolean hasEnoughSamples() {
@@ -55,9 +65,20 @@ final class ResourceUsage {
         List<Long> values = samples.stream().map(value::applyAsLong).toList();
         long early = Collections.max(values.subList(0, values.size() / 2));
         long late = Collections.min(values.reversed().subList(0, values.size() / 4));
+        long allowance = costOfLeading(
+                values, samples.stream().map(Sample::isLeader).toList().indexOf(true));
         System.out.printf("%s: %s%n", resource, values);
-        return late > early * TOLERANCE
+        return late - allowance > early * TOLERANCE
                 ? Optional.of("%s grew from %d to %d".formatted(resource, early, late))
                 : Optional.empty();
+    }
+
+    /** Returns the lasting increase with which a server started the controllers, if it first led after the early samples. */
+    private static long costOfLeading(List<Long> values, int firstAsLeader) {
+        if (firstAsLeader < values.size() / 2) {
+            return 0;
+        }
+        long lowestSince = Collections.min(values.subList(firstAsLeader, values.size()));
+        return Math.max(0, lowestSince - values.get(firstAsLeader - 1));
     }
 }

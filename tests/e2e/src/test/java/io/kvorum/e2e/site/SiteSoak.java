@@ -80,7 +80,6 @@ class SiteSoak {
                 run(receiver);
             }
         }
-        usage.growth().forEach(this::report);
         if (!IS_QUIET && !usage.hasEnoughSamples()) {
             Consumer<String> output = LENGTH.toHours() > 0 && !IS_YEAR ? this::report : System.out::println;
             output.accept("no server ran long enough to check the growth of its resource usage");
@@ -119,6 +118,7 @@ class SiteSoak {
         } else {
             forEachFault(fault -> apply(fault, injector, receiver));
         }
+        usage.growth().forEach(this::report);
     }
 
     private void runYear(Receiver receiver) throws IOException {
@@ -130,6 +130,8 @@ class SiteSoak {
             } else {
                 applyFaultsAndJumps(year, receiver);
             }
+            // A violation keeps the hosts' logs, which the restore deletes.
+            usage.growth().forEach(this::report);
             check("the last backup", year::checkLastBackup);
         }
     }
