@@ -1,7 +1,6 @@
 package io.kvorum.e2e.site;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +12,6 @@ import tools.jackson.databind.json.JsonMapper;
 /** Samples the server processes, and detects growth during the life of each. Not thread-safe. */
 final class ResourceUsage {
     private static final int MINIMUM_SAMPLES = 12;
-    private static final double TOLERANCE = 1.15;
 
     private record Sample(long memoryMib, long threads, long descriptors, boolean isLeader) {}
 
@@ -60,25 +58,10 @@ final class ResourceUsage {
         return found;
     }
 
-    /** Usage varies with leadership, pods and garbage collection, so this compares the late minimum with the early maximum. */
     private static Optional<String> growth(String resource, List<Sample> samples, ToLongFunction<Sample> value) {
         List<Long> values = samples.stream().map(value::applyAsLong).toList();
-        long early = Collections.max(values.subList(0, values.size() / 2));
-        long late = Collections.min(values.reversed().subList(0, values.size() / 4));
-        long allowance = costOfLeading(
-                values, samples.stream().map(Sample::isLeader).toList().indexOf(true));
+        int firstAsLeader = samples.stream().map(Sample::isLeader).toList().indexOf(true);
         System.out.printf("%s: %s%n", resource, values);
-        return late - allowance > early * TOLERANCE
-                ? Optional.of("%s grew from %d to %d".formatted(resource, early, late))
-                : Optional.empty();
-    }
-
-    /** Returns the lasting increase with which a server started the controllers, if it first led after the early samples. */
-    private static long costOfLeading(List<Long> values, int firstAsLeader) {
-        if (firstAsLeader < values.size() / 2) {
-            return 0;
-        }
-        long lowestSince = Collections.min(values.subList(firstAsLeader, values.size()));
-        return Math.max(0, lowestSince - values.get(firstAsLeader - 1));
+        return GrowthRule.violation(values, firstAsLeader).map(growth -> resource + " " + growth);
     }
 }
