@@ -218,7 +218,7 @@ public final class Agent implements RunningNode {
     private NodeMonitor reportProblems(Kubelet kubelet, KubernetesClient client, ServerClient servers) {
         NodeMonitor monitor = parts.started("node checks", NodeChecks.ofHost(config.dataDir(), config.node()));
         boot.follow(kubelet::hasStartingPods);
-        monitor.watch(boot::problems);
+        boot.addTo(monitor);
         monitor.watch(parts.started("crash check", CrashCheck.ofNode(config.dataDir()))::problems);
         KubeletStartup.addChecks(monitor, kubelet, config.dataDir(), config.node());
         AgentChecks.addTo(monitor, taskRegistry, servers, clock);

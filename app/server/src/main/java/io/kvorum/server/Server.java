@@ -145,7 +145,7 @@ final class Server implements AutoCloseable {
             boot = BootCheck.ofNode(config.dataDir());
             parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
             if (config.runsAgent()) {
-                monitor.watch(boot::problems);
+                boot.addTo(monitor);
                 monitor.watch(parts.started("crash check", CrashCheck.ofNode(config.dataDir()))::problems);
             }
             storageVersion = new StorageVersion(config.serverDirectory());

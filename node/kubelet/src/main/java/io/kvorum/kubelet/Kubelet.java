@@ -126,9 +126,9 @@ public final class Kubelet implements AutoCloseable {
                 () -> ImageAdvisories.of(context.runtime().cri()));
     }
 
-    /** Returns true while one of this node's pods is not ready, or the API server has not stored yet that it is. */
+    /** Returns true while one of this node's pods is not stored as ready, or the node does not accept traffic yet. */
     public boolean hasStartingPods() {
-        return podRuntime.workers().hasStartingPods();
+        return podRuntime.workers().hasStartingPods() || network.isTrafficGateClosed();
     }
 
     private static void createDirectories(KubeletConfig config) {

@@ -208,6 +208,10 @@ final class PodNetworking implements AutoCloseable {
         gate.start(config.listener().port(), localPods::isReported);
     }
 
+    boolean isTrafficGateClosed() {
+        return gate.isClosed();
+    }
+
     void start() {
         startup.start();
     }

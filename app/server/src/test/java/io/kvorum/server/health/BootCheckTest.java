@@ -29,8 +29,22 @@ class BootCheckTest {
         assertThat(check.problems()).hasSize(1);
 
         hasStartingPods = false;
+        assertThat(check.problems()).as("before other nodes know").hasSize(1);
+        now = Duration.ofSeconds(10);
         assertThat(check.problems()).isEmpty();
         hasStartingPods = true;
+        assertThat(check.problems()).isEmpty();
+    }
+
+    @Test
+    void podThatLosesItsReadinessRestartsTheWaitForOtherNodes() {
+        check.follow(() -> hasStartingPods);
+        for (boolean isStarting : new boolean[] {false, true, false, false}) {
+            hasStartingPods = isStarting;
+            assertThat(check.problems()).hasSize(1);
+            now = now.plusSeconds(6);
+        }
+
         assertThat(check.problems()).isEmpty();
     }
 
@@ -44,10 +58,12 @@ class BootCheckTest {
 
     @Test
     void restartOfTheNodeIsAProblemOnlyUntilThePodsHaveReturned() {
-        var restarted = new BootCheck(false, marker, () -> 0);
+        var restarted = new BootCheck(false, marker, () -> now.toNanos());
         assertThat(restarted.problems()).hasSize(1);
 
         restarted.follow(() -> false);
+        assertThat(restarted.problems()).hasSize(1);
+        now = Duration.ofSeconds(10);
 
         assertThat(restarted.problems()).isEmpty();
         assertThat(new BootCheck(false, marker, () -> 0).problems()).isEmpty();

@@ -51,6 +51,7 @@ public final class TrafficGate implements AutoCloseable {
             .build(this::openIfCurrent);
     private volatile BooleanSupplier hasReportedPods = () -> false;
     private volatile boolean isAfterBoot;
+    private volatile boolean isOpen;
     private volatile @Nullable Long reportedAtNanos;
 
     /** @param client must be allowed to list this node's pods */
@@ -125,7 +126,13 @@ public final class TrafficGate implements AutoCloseable {
             NftTables.load(family, REMOVAL);
             LOG.atInfo().log("this node has reported its pods and accepts traffic from other nodes");
         }
+        isOpen = true;
         task.cancel();
+    }
+
+    /** Returns true from a boot until this node accepts traffic from other nodes. */
+    public boolean isClosed() {
+        return isAfterBoot && !isOpen;
     }
 
     /** Bypasses the informer, which may not have the reported statuses yet. */
