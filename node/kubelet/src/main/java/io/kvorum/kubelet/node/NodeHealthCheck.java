@@ -117,13 +117,25 @@ public final class NodeHealthCheck {
 
     private Optional<String> failedCondition() {
         try {
-            runtimeStatus = cri.statusOf(false);
+            runtimeStatus = readRuntimeStatus();
             return runtimeStatus.getStatus().getConditionsList().stream()
                     .filter(condition -> REQUIRED_CONDITIONS.contains(condition.getType()) && !condition.getStatus())
                     .map(this::describe)
                     .findFirst();
         } catch (CriException failure) {
             return Optional.of("container runtime is down: " + failure.reason());
+        }
+    }
+
+    /** Repeats a call that timed out, because its deadline also passes while this process is stalled. */
+    private StatusResponse readRuntimeStatus() {
+        try {
+            return cri.statusOf(false);
+        } catch (CriException failure) {
+            if (failure.kind() != CriException.Kind.TIMEOUT) {
+                throw failure;
+            }
+            return cri.statusOf(false);
         }
     }
 

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +53,9 @@ class NodeStatusReporterTest {
     private final TaskRegistry podTasks = new TaskRegistry();
     private final AtomicBoolean hasQuorum = new AtomicBoolean(true);
     private final ShutdownStack parts = new ShutdownStack();
+    private final AtomicInteger runtimeTimeouts = new AtomicInteger();
     private ObjectApi api;
+    private NodeHealthCheck health;
     private NodeStatusReporter reporter;
 
     @BeforeEach
@@ -77,6 +81,10 @@ class NodeStatusReporterTest {
         var runtime = new RuntimeServiceGrpc.RuntimeServiceImplBase() {
             @Override
             public void status(StatusRequest request, StreamObserver<StatusResponse> response) {
+                if (runtimeTimeouts.getAndDecrement() > 0) {
+                    response.onError(Status.DEADLINE_EXCEEDED.asException());
+                    return;
+                }
                 response.onNext(StatusResponse.getDefaultInstance());
                 response.onCompleted();
             }
@@ -85,7 +93,7 @@ class NodeStatusReporterTest {
         KubeletConfig config = TaskFixture.config(directory);
         InstantSource clock = InstantSource.system();
         var pressure = new PressureGauge(config.limits().eviction(), config.paths(), new HostInfo(), clock);
-        var health = new NodeHealthCheck(
+        health = new NodeHealthCheck(
                 parts.started("CRI", new CriClient(socket)),
                 podTasks,
                 new NodeHealthCheck.Readiness(() -> true, Optional::empty, Optional.empty()),
@@ -106,6 +114,20 @@ class NodeStatusReporterTest {
     @AfterEach
     void close() {
         parts.close();
+    }
+
+    @Test
+    void oneTimeoutOfTheRuntimeKeepsTheNodeReady() {
+        runtimeTimeouts.set(1);
+
+        assertThat(health.now().trouble()).isEmpty();
+    }
+
+    @Test
+    void aSecondTimeoutOfTheRuntimeMakesTheNodeNotReady() {
+        runtimeTimeouts.set(2);
+
+        assertThat(health.now().trouble()).get().asString().startsWith("container runtime is down");
     }
 
     @Test
