@@ -334,7 +334,7 @@ final class ManualCommandsTest {
         assertThat(commands.run("h1", "k3s certificate check")).contains("client-admin.crt");
         commands.run("h1", "k3s certificate rotate");
         assertThat(commands.run("h1", "journalctl -u k3s")).contains("the server is ready");
-        assertThat(commands.run("h1", "journalctl -u k3s -n 50")).isNotBlank();
+        assertThat(commands.run("h1", "journalctl -t k3s -n 50")).contains(" k3s[");
         assertThat(commands.run("h1", "etcdctl alarm list")).isBlank();
         assertThat(commands.run("h1", "etcdctl defrag")).contains("Finished defragmenting");
         assertThat(commands.run("h1", "etcdctl alarm disarm")).isBlank();

@@ -33,7 +33,7 @@ final class ServiceCheck {
                     "on %s, %s".formatted(self, service.obstacle()),
                     "See docs/operating/install.md#disk-images.",
                     self,
-                    "journalctl -u %s -n 20".formatted(name)));
+                    endOfLog(service)));
         }
         boolean isServing = api == null ? service.isRunning() : api.value() != null;
         if (!isServing) {
@@ -44,7 +44,7 @@ final class ServiceCheck {
                             : "%s is not running on %s".formatted(service.name(), self),
                     "Fix the other findings first. If it fails again, the end of its log has the reason.",
                     self,
-                    "systemctl restart %1$s || journalctl -u %1$s -n 50".formatted(name)));
+                    "systemctl restart %s || %s".formatted(name, endOfLog(service))));
         }
         if (api != null) {
             result.require("the cluster's status", status);
@@ -90,8 +90,7 @@ final class ServiceCheck {
                     self,
                     "k3s-agent-uninstall.sh"));
         }
-        String log = "journalctl -u %s -n 20"
-                .formatted(FixCommands.quote(local.service().name()));
+        String log = endOfLog(local.service());
         if (request.filter(ServerRequestFailed::isOfUnknownCa).isPresent()) {
             return List.of(new Finding(
                     Finding.Severity.ERROR,
@@ -108,6 +107,11 @@ final class ServiceCheck {
                         self,
                         log))
                 : List.of();
+    }
+
+    /** Omits the lines of systemd, which lists the process of each running pod at every start and stop. */
+    private static String endOfLog(LocalNode.Service service) {
+        return "journalctl -u %s -t k3s -n 50".formatted(FixCommands.quote(service.name()));
     }
 
     static Finding damagedSqlite(String self) {

@@ -42,6 +42,16 @@ class ServiceCheckTest {
     }
 
     @Test
+    void theLogOfAFailedStartOmitsTheLinesOfSystemd() {
+        var stopped = new LocalNode.Service("k3s-agent", false, "", List.of(), List.of(), "this host's disk is a copy");
+
+        assertThat(ServiceCheck.judge("a", stopped, null, Fact.unknown("no server"))
+                        .findings())
+                .hasSize(2)
+                .allMatch(finding -> finding.command().contains("journalctl -u k3s-agent -t k3s "));
+    }
+
+    @Test
     void anAgentWithoutCredentialsHasNotJoined(@TempDir Path directory) {
         assertThat(problems(() -> Pem.privateKey(directory.resolve("client-kube-proxy.key"))))
                 .containsExactly("a has not joined a cluster");
