@@ -266,7 +266,7 @@ final class GuestSite extends ScriptedCluster {
     /** Ends with the JVM's platform threads and the virtual threads that they carry. */
     private String guestEvidence(String host) {
         return attempt(host, """
-                        head -n 12 /proc/drbd; dmesg | tail -n 12; tail -n 10 /var/log/kvorum
+                        head -n 12 /proc/drbd; ip -s link show vec0; dmesg | tail -n 12; tail -n 10 /var/log/kvorum
                         pkill -QUIT -x java && timeout 10 sh -c 'until grep -q "^JNI global" /var/log/kvorum; do sleep 0.2; done'
                         sed -n '/^Full thread dump/,/^JNI global/p' /var/log/kvorum | grep -A 12 '^"' | head -n 400
                         """).out();
