@@ -62,19 +62,19 @@ public enum ProblemKind {
             WARNING,
             NODE,
             "Correct the cause; the server's log has the details.",
-            new Doctor("service", "journalctl -u k3s -u k3s-agent -n 50")),
+            Doctor.log("service", "-n 50")),
     SERVER_DISCONNECTED(
             "ServerDisconnected",
             WARNING,
             NODE,
             "Check the server's connection to the datastore; embedded etcd needs TCP port 2380.",
-            new Doctor("nodes", "journalctl -u k3s -u k3s-agent -n 50")),
+            Doctor.log("nodes", "-n 50")),
     REPLICA_LAGGING(
             "ReplicaLagging",
             WARNING,
             NODE,
             "Check the disk and the network of that server.",
-            new Doctor("members", "journalctl -u k3s -u k3s-agent -n 50")),
+            Doctor.log("members", "-n 50")),
     EVEN_SERVER_COUNT(
             "EvenServerCount",
             ADVICE,
@@ -92,19 +92,19 @@ public enum ProblemKind {
             WARNING,
             REPORTED,
             "Read the node's log, and restart its service if the task does not recover; pods keep running.",
-            new Doctor("tasks", "journalctl -u k3s -u k3s-agent | grep -A 30 'a background task' | tail -n 100")),
+            Doctor.log("tasks", "| grep -A 30 'a background task' | tail -n 100")),
     CHECK_INCOMPLETE(
             "CheckIncomplete",
             WARNING,
             CLUSTER,
             "Read the server's log. The cluster may have problems that are not shown.",
-            new Doctor("service", "journalctl -u k3s -u k3s-agent -n 50")),
+            Doctor.log("service", "-n 50")),
     NODES_UNKNOWN(
             "NodesUnknown",
             WARNING,
             CLUSTER,
             "Read the server's log, and check its CPU load and memory.",
-            new Doctor("nodes", "journalctl -u k3s -u k3s-agent -n 50")),
+            Doctor.log("nodes", "-n 50")),
     NODE_NOT_READY(
             "NodeNotReady",
             WARNING,
@@ -122,7 +122,7 @@ public enum ProblemKind {
             WARNING,
             CLUSTER,
             "Read the server's log, and check its CPU load and memory.",
-            new Doctor("workloads", "journalctl -u k3s -u k3s-agent -n 50")),
+            Doctor.log("workloads", "-n 50")),
     WORKLOAD_UNAVAILABLE(
             "WorkloadUnavailable",
             CRITICAL,
@@ -296,6 +296,7 @@ public enum ProblemKind {
             WARNING,
             REPORTED,
             "Read the node's log before each start. After an OutOfMemoryError, raise the heap limit or add memory.",
+            // Only the lines of systemd name the signal that ended a process.
             new Doctor("service", "journalctl -u k3s -u k3s-agent -n 200")),
     FSYNC_SLOW(
             "FsyncSlow",
@@ -362,7 +363,7 @@ public enum ProblemKind {
             WARNING,
             REPORTED,
             "Read the node's log for the cause. Repeat the change when it is corrected, or acknowledge this problem.",
-            new Doctor("settings", "journalctl -u k3s -u k3s-agent -n 200")),
+            Doctor.log("settings", "-n 200")),
     UPGRADE_FAILED(
             "UpgradeFailed",
             WARNING,
@@ -394,7 +395,7 @@ public enum ProblemKind {
             WARNING,
             CLUSTER,
             "Check the S3 endpoint and credentials; the server's log has the error.",
-            new Doctor("snapshot", "journalctl -u k3s -u k3s-agent -n 50")),
+            Doctor.log("snapshot", "-n 50")),
     RESTORE_TEST_FAILED(
             "RestoreTestFailed",
             WARNING,
@@ -526,7 +527,12 @@ public enum ProblemKind {
     private final Doctor doctor;
 
     /** The place of a problem in the output of {@code k3s doctor}. */
-    private record Doctor(String check, String command) {}
+    private record Doctor(String check, String command) {
+        /** Omits the lines of systemd, which lists the process of each running pod at every start and stop. */
+        static Doctor log(String check, String selection) {
+            return new Doctor(check, "journalctl -t k3s " + selection);
+        }
+    }
 
     ProblemKind(String id, Severity severity, ProblemScope scope, String action, Doctor doctor) {
         this.id = id;
