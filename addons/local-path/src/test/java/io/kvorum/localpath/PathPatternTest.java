@@ -32,14 +32,14 @@ class PathPatternTest {
         "{{ .PVC.Namespace }}/{{ .PVC.Name }}2, could collide with the directory of another claim",
     })
     void theDirectoryNameFollowsTheGoTemplate(String pattern, String answer) {
-        String said;
+        String output;
         try {
-            said = new PathPattern(pattern, false).directory("pvc-1", CLAIM);
+            output = new PathPattern(pattern, false).directory("pvc-1", CLAIM);
         } catch (IllegalStateException rejected) {
-            said = rejected.getMessage();
+            output = rejected.getMessage();
         }
 
-        assertThat(said).contains(answer);
+        assertThat(output).contains(answer);
     }
 
     @Test

@@ -97,14 +97,14 @@ class VolumeDirectoriesTest {
                 .addToParameters("nodePath", wanted)
                 .build();
 
-        String said;
+        String output;
         try {
-            said = new StoragePaths(api, "/data/volumes").of("a", "pvc-1", disks);
+            output = new StoragePaths(api, "/data/volumes").of("a", "pvc-1", disks);
         } catch (IllegalStateException rejected) {
-            said = rejected.getMessage();
+            output = rejected.getMessage();
         }
 
-        assertThat(said).contains(answer);
+        assertThat(output).contains(answer);
     }
 
     @Test

@@ -73,7 +73,7 @@ final class HostPorts {
     }
 
     /** Returns true if the node reports its listening ports in a valid form. Nodes of earlier versions report none. */
-    static boolean areToldBy(Node node) {
+    static boolean arePublishedBy(Node node) {
         return listening(node).isPresent();
     }
 

@@ -285,7 +285,7 @@ final class PortAssignment {
 
     private static boolean isFit(Node node) {
         return NodeState.isReady(node)
-                && HostPorts.areToldBy(node)
+                && HostPorts.arePublishedBy(node)
                 && Optional.ofNullable(node.getSpec().getTaints()).orElse(List.of()).stream()
                         .allMatch(PortAssignment::isTolerated);
     }

@@ -29,12 +29,12 @@ import tools.jackson.databind.node.ObjectNode;
 class ConversionWebhookTest {
     private static final String GROUP = "/apis/example.com/";
     private static final String DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
-    private static final String OLD = GROUP + "v1beta1/namespaces/default/doors";
-    private static final String NEW = GROUP + "v1/namespaces/default/doors";
+    private static final String OLD = GROUP + "v1beta1/namespaces/default/widgets";
+    private static final String NEW = GROUP + "v1/namespaces/default/widgets";
     private static final String METADATA = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
     private static final String DEFINITION = """
-            {'apiVersion':'apiextensions.k8s.io/v1','kind':'CustomResourceDefinition','metadata':{'name':'doors.example.com'},
-             'spec':{'group':'example.com','scope':'Namespaced','names':{'plural':'doors','kind':'Door'},
+            {'apiVersion':'apiextensions.k8s.io/v1','kind':'CustomResourceDefinition','metadata':{'name':'widgets.example.com'},
+             'spec':{'group':'example.com','scope':'Namespaced','names':{'plural':'widgets','kind':'Widget'},
               'conversion':{'strategy':'Webhook','webhook':{'conversionReviewVersions':['v1'],
                'clientConfig':{'url':'https://127.0.0.1:PORT/convert','caBundle':'BUNDLE'}}},
               'versions':[
@@ -52,7 +52,7 @@ class ConversionWebhookTest {
         server = new RunningServer(directory);
         admin = server.admin();
         program = new FakeWebhookServer(webhook, List.of("127.0.0.1"), question -> question);
-        Answer made = admin.post(DEFINITIONS, definition("doors", "Door"));
+        Answer made = admin.post(DEFINITIONS, definition("widgets", "Widget"));
         assertThat(made.code()).as(made.text()).isEqualTo(201);
         assertThat(made.headers().allValues("Warning")).isEmpty();
         await(() -> admin.get(OLD), 200);
@@ -60,8 +60,8 @@ class ConversionWebhookTest {
 
     private String definition(String plural, String kind) {
         return DEFINITION
-                .replace("doors", plural)
-                .replace("Door", kind)
+                .replace("widgets", plural)
+                .replace("Widget", kind)
                 .replace("PORT", Integer.toString(program.port()))
                 .replace("BUNDLE", program.authorities());
     }
@@ -126,7 +126,7 @@ class ConversionWebhookTest {
         String version = path.equals(OLD) ? "v1beta1" : "v1";
         return admin.post(
                 path,
-                "{'apiVersion':'example.com/%s','kind':'Door','metadata':{'name':'%s'},%s}"
+                "{'apiVersion':'example.com/%s','kind':'Widget','metadata':{'name':'%s'},%s}"
                         .formatted(version, name, fields));
     }
 
@@ -197,7 +197,7 @@ class ConversionWebhookTest {
         Answer rejected = admin.get(OLD + "/renamed");
         assertThat(rejected.code()).isEqualTo(500);
         assertThat(rejected.at("/message").asString())
-                .contains("conversion webhook for example.com/v1beta1, Kind=Door returned an invalid object: "
+                .contains("conversion webhook for example.com/v1beta1, Kind=Widget returned an invalid object: "
                         + "metadata.name must be \"renamed\", not \"other\"");
     }
 
@@ -210,8 +210,8 @@ class ConversionWebhookTest {
 
         assertThat(failed.code()).isEqualTo(500);
         assertThat(failed.at("/message").asString())
-                .isEqualTo("Internal error occurred: conversion webhook for example.com/v1beta1, Kind=Door failed: "
-                        + "no response provided; it is configured in the CustomResourceDefinition doors.example.com");
+                .isEqualTo("Internal error occurred: conversion webhook for example.com/v1beta1, Kind=Widget failed: "
+                        + "no response provided; it is configured in the CustomResourceDefinition widgets.example.com");
         assertThat(admin.get(NEW).code()).isEqualTo(200);
     }
 

@@ -23,10 +23,10 @@ final class FormatFunctions {
     private static final Pattern UUID =
             Pattern.compile("(?i)[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}");
 
-    /** @param complaints returns the errors; empty for a valid string */
-    private record Format(String name, Function<String, List<String>> complaints) {
+    /** @param errors returns the errors; empty for a valid string */
+    private record Format(String name, Function<String, List<String>> errors) {
         Optional<List<String>> validate(String text) {
-            return Optional.of(complaints.apply(text)).filter(each -> !each.isEmpty());
+            return Optional.of(errors.apply(text)).filter(each -> !each.isEmpty());
         }
     }
 
@@ -57,11 +57,11 @@ final class FormatFunctions {
         checks.put("dns1123LabelPrefix", text -> Names.dns1123Label(asWhole(text)));
         checks.put("dns1123SubdomainPrefix", text -> Names.dns1123Subdomain(asWhole(text)));
         checks.put("dns1035LabelPrefix", text -> Names.dns1035Label(asWhole(text)));
-        checks.put("uri", text -> complaint(UrlFunctions.read(text).isPresent(), "invalid URI for request"));
-        checks.put("uuid", text -> complaint(UUID.matcher(text).matches(), "does not match the UUID format"));
-        checks.put("byte", text -> complaint(isBase64(text), "invalid base64"));
-        checks.put("date", text -> complaint(isRead(text, LocalDate::parse), "invalid date"));
-        checks.put("datetime", text -> complaint(isRead(text, OffsetDateTime::parse), "invalid datetime"));
+        checks.put("uri", text -> error(UrlFunctions.read(text).isPresent(), "invalid URI for request"));
+        checks.put("uuid", text -> error(UUID.matcher(text).matches(), "does not match the UUID format"));
+        checks.put("byte", text -> error(isBase64(text), "invalid base64"));
+        checks.put("date", text -> error(isRead(text, LocalDate::parse), "invalid date"));
+        checks.put("datetime", text -> error(isRead(text, OffsetDateTime::parse), "invalid datetime"));
         Map<String, Format> formats = new TreeMap<>();
         checks.forEach((name, check) -> formats.put(name, new Format(name, check)));
         return formats;
@@ -72,8 +72,8 @@ final class FormatFunctions {
         return prefix.length() > 1 && prefix.endsWith("-") ? prefix.substring(0, prefix.length() - 1) + "a" : prefix;
     }
 
-    private static List<String> complaint(boolean isGood, String complaint) {
-        return isGood ? List.of() : List.of(complaint);
+    private static List<String> error(boolean isGood, String error) {
+        return isGood ? List.of() : List.of(error);
     }
 
     private static boolean isRead(String text, Function<String, Object> reader) {

@@ -155,11 +155,11 @@ class AccessTest {
                 caller -> LeaseGrpc.newBlockingStub(caller).leaseLeases(LeaseLeasesRequest.getDefaultInstance()));
 
         calls.forEach((name, call) -> {
-            assertThat(said(call, channel)).as(name).isEqualTo(NOBODY);
-            assertThat(said(call, ann)).as(name).isEqualTo(DENIED);
-            assertThat(said(call, root)).as(name).isEqualTo("done");
+            assertThat(outcome(call, channel)).as(name).isEqualTo(NOBODY);
+            assertThat(outcome(call, ann)).as(name).isEqualTo(DENIED);
+            assertThat(outcome(call, root)).as(name).isEqualTo("done");
         });
-        assertThat(said(caller -> maintenance(caller).moveLeader(MoveLeaderRequest.getDefaultInstance()), ann))
+        assertThat(outcome(caller -> maintenance(caller).moveLeader(MoveLeaderRequest.getDefaultInstance()), ann))
                 .isEqualTo(DENIED);
     }
 
@@ -186,11 +186,11 @@ class AccessTest {
                                 LeaseTimeToLiveRequest.newBuilder().setID(LEASE).build()));
 
         calls.forEach((name, call) -> {
-            assertThat(said(call, channel)).as(name).isEqualTo(NOBODY);
-            assertThat(said(call, ann)).as(name).isEqualTo("done");
+            assertThat(outcome(call, channel)).as(name).isEqualTo(NOBODY);
+            assertThat(outcome(call, ann)).as(name).isEqualTo("done");
         });
         int leases = ours.store().leases().all().size();
-        assertThat(said(
+        assertThat(outcome(
                         caller -> LockGrpc.newBlockingStub(caller)
                                 .lock(LockRequest.newBuilder()
                                         .setName(ByteString.copyFromUtf8("l"))
@@ -218,9 +218,9 @@ class AccessTest {
                                 LeaseRevokeRequest.newBuilder().setID(LEASE).build()));
 
         calls.forEach((name, call) -> {
-            assertThat(said(call, channel)).as(name).isEqualTo(NOBODY);
-            assertThat(said(call, ann)).as(name).isEqualTo(DENIED);
-            assertThat(said(call, root)).as(name).isEqualTo("done");
+            assertThat(outcome(call, channel)).as(name).isEqualTo(NOBODY);
+            assertThat(outcome(call, ann)).as(name).isEqualTo(DENIED);
+            assertThat(outcome(call, root)).as(name).isEqualTo("done");
         });
     }
 
@@ -270,7 +270,7 @@ class AccessTest {
         }
     }
 
-    private static String said(Function<Channel, Object> call, Channel caller) {
+    private static String outcome(Function<Channel, Object> call, Channel caller) {
         try {
             var ignored = call.apply(caller);
             return "done";

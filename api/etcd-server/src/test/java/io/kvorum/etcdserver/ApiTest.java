@@ -71,7 +71,7 @@ class ApiTest {
     private ManagedChannel channel;
     private KVGrpc.KVBlockingStub kv;
 
-    private final BlockingQueue<WatchResponse> said = new LinkedBlockingQueue<>();
+    private final BlockingQueue<WatchResponse> output = new LinkedBlockingQueue<>();
     private StreamObserver<WatchRequest> watches;
 
     @BeforeEach
@@ -85,7 +85,7 @@ class ApiTest {
         watches = WatchGrpc.newStub(channel).watch(new StreamObserver<>() {
             @Override
             public void onNext(WatchResponse response) {
-                said.add(response);
+                output.add(response);
             }
 
             @Override
@@ -116,7 +116,7 @@ class ApiTest {
     }
 
     private WatchResponse next() throws InterruptedException {
-        WatchResponse response = said.poll(20, TimeUnit.SECONDS);
+        WatchResponse response = output.poll(20, TimeUnit.SECONDS);
         assertThat(response).as("an answer in time").isNotNull();
         return response;
     }
@@ -369,11 +369,11 @@ class ApiTest {
         EngineConfig small = EngineConfig.in(directory.resolve("small")).withQuotaBytes(3_000_000);
         try (EtcdUnderTest.Ours full = new EtcdUnderTest.Ours(small, null, Duration.ofMinutes(10))) {
             String value = "x".repeat(100_000);
-            String said = "OK\nexit 0\n";
-            for (int i = 0; i < 100 && said.equals("OK\nexit 0\n"); i++) {
-                said = run(full, "put", "big", value);
+            String output = "OK\nexit 0\n";
+            for (int i = 0; i < 100 && output.equals("OK\nexit 0\n"); i++) {
+                output = run(full, "put", "big", value);
             }
-            assertThat(said).contains("Error: etcdserver: mvcc: database space exceeded", "exit 1");
+            assertThat(output).contains("Error: etcdserver: mvcc: database space exceeded", "exit 1");
             assertThat(run(full, "alarm", "list")).isEqualTo("memberID:1 alarm:NOSPACE \nexit 0\n");
             HttpClient http =
                     HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

@@ -197,14 +197,14 @@ class ClusterTranscriptTest {
 
         /** Records the output and returns it unchanged. */
         private String say(EtcdUnderTest side, String... arguments) {
-            String said = run(side, arguments);
-            seen.add("$ " + String.join(" ", arguments).replaceAll("[0-9a-f]{13,16}", "HEX") + "\n" + sorted(said));
-            return said;
+            String output = run(side, arguments);
+            seen.add("$ " + String.join(" ", arguments).replaceAll("[0-9a-f]{13,16}", "HEX") + "\n" + sorted(output));
+            return output;
         }
 
         /** Members are listed by ID, which differs between the clusters. */
-        private static String sorted(String said) {
-            return GoldenTranscriptTest.normalized(said)
+        private static String sorted(String output) {
+            return GoldenTranscriptTest.normalized(output)
                             .replaceAll(", \\d+(\\.\\d+)? [kM]?B, ", ", SIZE, ")
                             .replaceAll(", \\d+, \\d+, \\d+, ", ", TERM, INDEX, INDEX, ")
                             .replaceAll("3\\.\\d+\\.\\d+", "V")

@@ -36,14 +36,14 @@ public final class Commands {
             } catch (IOException e) {
                 // The command does not read its input.
             }
-            List<byte[]> said = new ArrayList<>();
-            Thread reader = Thread.ofVirtual().start(() -> said.add(all(process.getInputStream())));
+            List<byte[]> output = new ArrayList<>();
+            Thread reader = Thread.ofVirtual().start(() -> output.add(all(process.getInputStream())));
             boolean hasEnded = process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
             if (!hasEnded) {
                 process.destroyForcibly();
             }
             reader.join();
-            String text = new String(said.getFirst(), StandardCharsets.UTF_8);
+            String text = new String(output.getFirst(), StandardCharsets.UTF_8);
             return text + "exit " + (hasEnded ? process.exitValue() : "killed") + "\n";
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -52,14 +52,14 @@ public abstract sealed class EtcdUnderTest implements AutoCloseable {
 
     private void awaitStart() {
         long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-        String said = "";
+        String output = "";
         while (System.nanoTime() < deadline) {
-            said = etcdctl(List.of("get", "probe", "--command-timeout=1s"), "", Duration.ofSeconds(5));
-            if (said.equals("exit 0\n")) {
+            output = etcdctl(List.of("get", "probe", "--command-timeout=1s"), "", Duration.ofSeconds(5));
+            if (output.equals("exit 0\n")) {
                 return;
             }
         }
-        throw new AssertionError("no answer within " + START_TIMEOUT + ": " + said);
+        throw new AssertionError("no answer within " + START_TIMEOUT + ": " + output);
     }
 
     String scheme() {

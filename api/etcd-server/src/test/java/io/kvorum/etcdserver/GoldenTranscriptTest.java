@@ -91,12 +91,12 @@ class GoldenTranscriptTest {
                     arguments.add(filled(text, words));
                 }
             }
-            String said = side.etcdctl(arguments, input, limit);
-            Matcher granted = LEASE_GRANTED.matcher(said);
+            String output = side.etcdctl(arguments, input, limit);
+            Matcher granted = LEASE_GRANTED.matcher(output);
             if (granted.find()) {
                 words.put("$LEASE", granted.group(1));
             }
-            transcript.add("$ " + line + "\n" + normalized(said));
+            transcript.add("$ " + line + "\n" + normalized(output));
         }
         return transcript;
     }
@@ -121,8 +121,8 @@ class GoldenTranscriptTest {
     }
 
     /** Masks the values that must differ: IDs, times, sizes, ports and log indexes. */
-    static String normalized(String said) {
-        return said.replaceAll("https?://127\\.0\\.0\\.1:\\d+", "URL")
+    static String normalized(String output) {
+        return output.replaceAll("https?://127\\.0\\.0\\.1:\\d+", "URL")
                 .replaceAll("\"(cluster_id|member_id|ID|leader|memberID|lease)\":\\d{5,}", "\"$1\":ID")
                 .replaceAll("\"(cluster_id|leader|member_id|ID)\":\\d+", "\"$1\":ID")
                 .replaceAll("\"(raft_?[tT]erm|raftIndex|raftAppliedIndex|dbSize|dbSizeInUse)\":\\d+", "\"$1\":N")

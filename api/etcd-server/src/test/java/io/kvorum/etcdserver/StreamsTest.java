@@ -105,12 +105,12 @@ class StreamsTest {
 
     /** Records a stream's messages and final status. */
     private static final class Heard<T> implements StreamObserver<T> {
-        private final BlockingQueue<T> said = new LinkedBlockingQueue<>();
+        private final BlockingQueue<T> output = new LinkedBlockingQueue<>();
         private final BlockingQueue<String> end = new LinkedBlockingQueue<>();
 
         @Override
         public void onNext(T value) {
-            said.add(value);
+            output.add(value);
         }
 
         @Override
@@ -124,7 +124,7 @@ class StreamsTest {
         }
 
         T next() throws InterruptedException {
-            T value = said.poll(30, TimeUnit.SECONDS);
+            T value = output.poll(30, TimeUnit.SECONDS);
             assertThat(value).as("an answer in time; ended: %s", end).isNotNull();
             return value;
         }

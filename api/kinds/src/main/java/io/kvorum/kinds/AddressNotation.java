@@ -25,7 +25,7 @@ public final class AddressNotation {
 
     /** @param before null for a new object */
     static void check(Kind kind, ObjectNode object, @Nullable ObjectNode before, ValidationErrors problems) {
-        check(kind.addressFields(), object, before, problems, AddressNotation::complaint);
+        check(kind.addressFields(), object, before, problems, AddressNotation::error);
     }
 
     /** Rejects loopback addresses that the object did not have before. */
@@ -46,7 +46,7 @@ public final class AddressNotation {
             ObjectNode object,
             @Nullable ObjectNode before,
             ValidationErrors problems,
-            BiFunction<AddressField, String, Optional<String>> complaint) {
+            BiFunction<AddressField, String, Optional<String>> error) {
         for (AddressField field : fields) {
             Set<String> kept = new HashSet<>();
             if (before != null) {
@@ -54,7 +54,7 @@ public final class AddressNotation {
             }
             each(object, field, (place, text) -> {
                 if (!kept.contains(text)) {
-                    complaint.apply(field, text).ifPresent(why -> problems.invalid(place, text, why));
+                    error.apply(field, text).ifPresent(why -> problems.invalid(place, text, why));
                 }
             });
         }
@@ -69,12 +69,12 @@ public final class AddressNotation {
 
     /** Validates a CIDR that no {@link AddressField} covers. */
     public static void checkNetwork(Field network) {
-        complaint(AddressField.network(""), network.text()).ifPresent(network::invalid);
+        error(AddressField.network(""), network.text()).ifPresent(network::invalid);
     }
 
     /** Validates the address of an endpoint that no {@link AddressField} covers. */
     public static void checkDestination(Field address) {
-        complaint(AddressField.address("").asDestination(), address.text()).ifPresent(address::invalid);
+        error(AddressField.address("").asDestination(), address.text()).ifPresent(address::invalid);
     }
 
     public static List<String> warnings(Kind kind, ObjectNode object) {
@@ -93,7 +93,7 @@ public final class AddressNotation {
                     warnings.add(
                             "%s: non-standard IP address \"%s\" will be considered invalid in a future Kubernetes release: use \"%s\""
                                     .formatted(place.path(), text, best));
-                } else if (text.contains(":") && complaint(field, text).isEmpty() && !text.equals(best)) {
+                } else if (text.contains(":") && error(field, text).isEmpty() && !text.equals(best)) {
                     warnings.add("%s: IPv6 %s \"%s\" should be in RFC 5952 canonical format (\"%s\")"
                             .formatted(place.path(), field.isNetwork() ? "CIDR value" : "address", text, best));
                 }
@@ -102,7 +102,7 @@ public final class AddressNotation {
         return warnings;
     }
 
-    private static Optional<String> complaint(AddressField field, String text) {
+    private static Optional<String> error(AddressField field, String text) {
         Optional<IpNetwork> read = field.isNetwork() ? IpNetwork.cidr(text.strip()) : IpNetwork.address(text);
         if (read.isEmpty()) {
             return field.isJudgedByRules()

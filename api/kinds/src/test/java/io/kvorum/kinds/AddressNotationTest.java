@@ -28,13 +28,13 @@ final class AddressNotationTest {
                 "'loadBalancerSourceRanges':['10.0.0.0/08']|spec.LoadBalancerSourceRanges[0]: Invalid value: \"10.0.0.0/08\": must not have leading 0s in IP or prefix length",
                 "'loadBalancerSourceRanges':['10.0.0.1/8']|spec.LoadBalancerSourceRanges[0]: Invalid value: \"10.0.0.1/8\": must not have bits set beyond the prefix length",
             })
-    void rejectsAmbiguousAddressNotation(String fields, String complaint) {
-        if (complaint == null) {
+    void rejectsAmbiguousAddressNotation(String fields, String error) {
+        if (error == null) {
             assertThat(ValidationFixture.create("v1", "services", service(fields)))
                     .isEmpty();
         } else {
             assertThat(ValidationFixture.create("v1", "services", service(fields)))
-                    .containsExactly(complaint);
+                    .containsExactly(error);
         }
     }
 

@@ -30,19 +30,19 @@ final class CertificateCommandTest {
         certificates.kubelet(new NodeBinding("h1", ""), data.resolve("agent"));
     }
 
-    private record Said(int exitCode, String out, String err) {}
+    private record Result(int exitCode, String out, String err) {}
 
-    private Said run(String... arguments) {
+    private Result run(String... arguments) {
         var out = new StringWriter();
         var err = new StringWriter();
         int exitCode = Main.commandLine()
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(arguments);
-        return new Said(exitCode, out.toString(), err.toString());
+        return new Result(exitCode, out.toString(), err.toString());
     }
 
-    private Said certificate(String command, String... more) {
+    private Result certificate(String command, String... more) {
         List<String> arguments =
                 new java.util.ArrayList<>(List.of("certificate", command, "--data-dir", data.toString()));
         arguments.addAll(List.of(more));
@@ -51,10 +51,10 @@ final class CertificateCommandTest {
 
     @Test
     void tableShowsEachLeafWithItsCa() {
-        Said said = certificate("check", "--output", "table", "--service", "admin");
+        Result result = certificate("check", "--output", "table", "--service", "admin");
 
-        assertThat(said.exitCode()).isZero();
-        assertThat(said.out().strip().lines().toList())
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.out().strip().lines().toList())
                 .hasSize(4)
                 .satisfiesExactly(
                         header ->
@@ -83,19 +83,19 @@ final class CertificateCommandTest {
         ServerCertificates.open(old, past).admin();
         Files.copy(old.resolve("client-admin.crt"), data.resolve("server/tls/client-admin.crt"));
 
-        Said said = certificate("check", "-o", "table", "-s", "admin");
+        Result result = certificate("check", "-o", "table", "-s", "admin");
 
-        assertThat(said.exitCode()).isEqualTo(1);
-        assertThat(said.out()).contains("EXPIRED");
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.out()).contains("EXPIRED");
     }
 
     @Test
     void rotateBacksUpLeavesAndTheRunningServerIssuesNewOnes() {
         var before = certificates.etcdClient().certificate();
 
-        Said said = certificate("rotate", "--service", "etcd");
+        Result result = certificate("rotate", "--service", "etcd");
 
-        assertThat(said.exitCode()).isZero();
+        assertThat(result.exitCode()).isZero();
         assertThat(data.resolve("server/tls/etcd/client.crt")).doesNotExist();
         assertThat(certificates.renewDue()).containsExactly(data.resolve("server/tls/etcd/client.crt"));
         assertThat(certificates.etcdClient().certificate()).isNotEqualTo(before);
@@ -104,19 +104,19 @@ final class CertificateCommandTest {
 
     @Test
     void unknownServiceIsReported() {
-        Said said = certificate("check", "--service", "etdc");
+        Result result = certificate("check", "--service", "etdc");
 
-        assertThat(said.exitCode()).isEqualTo(2);
-        assertThat(said.err()).contains("unknown service \"etdc\"", "kubelet");
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains("unknown service \"etdc\"", "kubelet");
     }
 
     @Test
     void trustInstallsTheApiAndEtcdCas() throws Exception {
         Path anchors = Files.createDirectories(data.resolve("anchors"));
 
-        Said said = certificate("trust", "--anchors", anchors.toString());
+        Result result = certificate("trust", "--anchors", anchors.toString());
 
-        assertThat(said.exitCode()).as(said.err()).isZero();
+        assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(anchors.resolve("kvorum-server-ca.crt"))
                 .hasSameTextualContentAs(data.resolve("server/tls/server-ca.crt"));
         assertThat(anchors.resolve("kvorum-etcd-server-ca.crt"))
@@ -137,10 +137,10 @@ final class CertificateCommandTest {
 
     @Test
     void trustFailsWithoutCas() {
-        Said said = run(
+        Result result = run(
                 "certificate", "trust", "--data-dir", data.resolve("elsewhere").toString());
 
-        assertThat(said.exitCode()).isEqualTo(1);
-        assertThat(said.err()).contains("no server or agent has run on this host");
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.err()).contains("no server or agent has run on this host");
     }
 }

@@ -33,9 +33,9 @@ final class CompletionCommandTest {
                 """.formatted(script, words, typed.length - 1, words, words.length());
         Process bash =
                 new ProcessBuilder("bash", "-c", ask).redirectErrorStream(true).start();
-        String said = new String(bash.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
-        assertThat(bash.waitFor()).as(said).isZero();
-        return said.lines().map(String::strip).toList();
+        String output = new String(bash.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
+        assertThat(bash.waitFor()).as(output).isZero();
+        return output.lines().map(String::strip).toList();
     }
 
     @Test

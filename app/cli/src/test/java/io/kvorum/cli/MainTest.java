@@ -37,11 +37,11 @@ final class MainTest {
 
     @Test
     void javaErrorFailsTheCommandLikeAnException() {
-        var said = new StringWriter();
+        var output = new StringWriter();
 
-        assertThat(Main.execute(new CommandLine(new Broken()).setErr(new PrintWriter(said))))
+        assertThat(Main.execute(new CommandLine(new Broken()).setErr(new PrintWriter(output))))
                 .isEqualTo(1);
 
-        assertThat(said.toString()).contains("NoClassDefFoundError: gone");
+        assertThat(output.toString()).contains("NoClassDefFoundError: gone");
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class TokenCommandTest {
-    private static String said(String... words) {
+    private static String output(String... words) {
         var out = new StringWriter();
         int code = Main.commandLine().setOut(new PrintWriter(out)).execute(words);
         assertThat(code).as(out.toString()).isZero();
@@ -20,10 +20,10 @@ final class TokenCommandTest {
 
     @Test
     void generatedTokenIsValidForCreate() {
-        String token = said("token", "generate");
+        String token = output("token", "generate");
 
         assertThat(token.strip()).matches("[a-z0-9]{6}\\.[a-z0-9]{16}");
-        assertThat(said("token", "generate", "--kubeconfig", "/elsewhere", "--data-dir", "/data"))
+        assertThat(output("token", "generate", "--kubeconfig", "/elsewhere", "--data-dir", "/data"))
                 .isNotEqualTo(token);
     }
 
@@ -45,8 +45,8 @@ final class TokenCommandTest {
 
     @Test
     void helpAndVersionOptionsMatchK3s() {
-        assertThat(said("help", "etcd-snapshot")).contains("prune");
-        assertThat(said("-v")).isEqualTo(said("--version")).contains(" version v");
+        assertThat(output("help", "etcd-snapshot")).contains("prune");
+        assertThat(output("-v")).isEqualTo(output("--version")).contains(" version v");
         assertThat(VersionLine.firstLine("k3s", new Version("1.0.0", "v1.36.0+kvorum7.1a2b3c4d", "1a2b3c4d5e6f")))
                 .isEqualTo("k3s version v1.36.0+kvorum7.1a2b3c4d (1a2b3c4d)");
     }

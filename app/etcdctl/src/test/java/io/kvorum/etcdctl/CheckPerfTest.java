@@ -19,9 +19,9 @@ class CheckPerfTest {
         try (RealEtcd etcd = new RealEtcd(directory, 1, false)) {
             SessionRunner ours = new SessionRunner(etcd, false, List.of("--endpoints=" + etcd.endpoints()));
 
-            String said = ours.play("check perf --load s --seconds 2 --prefix /perf/ --auto-compact --auto-defrag");
+            String output = ours.play("check perf --load s --seconds 2 --prefix /perf/ --auto-compact --auto-defrag");
 
-            assertThat(said.lines())
+            assertThat(output.lines())
                     .anyMatch(line -> line.startsWith("Compacted with revision"))
                     .anyMatch(line -> line.startsWith("Defragmented \""))
                     .anyMatch(line -> line.matches("(PASS: Throughput is|FAIL: Throughput too low:) [0-9]+ writes/s"))
@@ -29,7 +29,7 @@ class CheckPerfTest {
                     .anyMatch(line -> line.matches("(PASS: Stddev is|Stddev too high:) .*"))
                     .anyMatch(line -> line.equals("PASS") || line.equals("FAIL"));
             // On a busy host either result is valid, but the exit code must match it.
-            assertThat(said).endsWith(said.contains("\nPASS\n") ? "-> 0" : "-> 1");
+            assertThat(output).endsWith(output.contains("\nPASS\n") ? "-> 0" : "-> 1");
             assertThat(ours.play("get /perf/ --prefix --keys-only")).isEqualTo("-> 0");
             String rejected = ours.play("put /perf/mine 1") + ours.play("check perf --prefix /perf/");
             assertThat(rejected).contains("prefix \"/perf/\" has keys");

@@ -47,20 +47,20 @@ final class SessionRunner {
             arguments.add(place(word));
         }
         String input = parts.length == 2 ? place(parts[1]) : "";
-        String said = real ? playReal(step, arguments, input) : playOurs(step, arguments, input);
-        Matcher granted = LEASE.matcher(said);
+        String output = real ? playReal(step, arguments, input) : playOurs(step, arguments, input);
+        Matcher granted = LEASE.matcher(output);
         if (granted.find()) {
             lease = granted.group(1);
         }
         Matcher listed =
-                Pattern.compile("(?m)^([0-9a-f]{8,16}), (?:un)?started").matcher(said);
+                Pattern.compile("(?m)^([0-9a-f]{8,16}), (?:un)?started").matcher(output);
         if (listed.find()) {
             ids.clear();
             do {
                 ids.add(listed.group(1));
             } while (listed.find());
         }
-        return normal(said);
+        return normal(output);
     }
 
     private String place(String word) {
@@ -74,8 +74,8 @@ final class SessionRunner {
         return placed;
     }
 
-    private String normal(String said) {
-        String text = etcd.withoutPorts(said)
+    private String normal(String output) {
+        String text = etcd.withoutPorts(output)
                 .replace(etcd.directory().toString(), "FOLDER")
                 .replaceAll("(?m)^\\{\"level\".*\\n", "")
                 .replaceAll(" ?\\b(?=[0-9a-f]*[a-f])[0-9a-f]{14,16}\\b", "HEX")
@@ -98,23 +98,23 @@ final class SessionRunner {
     private String playReal(String step, List<String> arguments, String input) throws Exception {
         List<String> command = new ArrayList<>(List.of(RealEtcd.CLIENT.toString()));
         command.addAll(arguments);
-        Path said = Files.createTempFile(etcd.directory(), "said", ".txt");
+        Path output = Files.createTempFile(etcd.directory(), "output", ".txt");
         Path given = Files.writeString(Files.createTempFile(etcd.directory(), "given", ".txt"), input);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectInput(given.toFile())
-                .redirectOutput(said.toFile());
+                .redirectOutput(output.toFile());
         builder.environment().put("ETCDCTL_API", "3");
         Process process = builder.start();
-        boolean ended = awaitEnd(step, process::waitFor, said.toFile()::length);
+        boolean ended = awaitEnd(step, process::waitFor, output.toFile()::length);
         process.destroy();
         process.waitFor();
-        return new String(Files.readAllBytes(said), UTF_8) + "-> " + (ended ? process.exitValue() : "still running");
+        return new String(Files.readAllBytes(output), UTF_8) + "-> " + (ended ? process.exitValue() : "still running");
     }
 
     private static String playOurs(String step, List<String> arguments, String input) throws Exception {
-        ByteArrayOutputStream said = new ByteArrayOutputStream();
-        PrintStream out = new PrintStream(said, true, UTF_8);
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(output, true, UTF_8);
         AtomicInteger exitCode = new AtomicInteger(-1);
         Thread worker = Thread.ofPlatform()
                 .start(() -> exitCode.set(Etcdctl.run(
@@ -123,10 +123,10 @@ final class SessionRunner {
                         new ByteArrayInputStream(input.getBytes(UTF_8)),
                         out,
                         out)));
-        boolean ended = awaitEnd(step, worker::join, said::size);
+        boolean ended = awaitEnd(step, worker::join, output::size);
         worker.interrupt();
         worker.join(10_000);
-        return said.toString(UTF_8) + "-> " + (ended ? exitCode.get() : "still running");
+        return output.toString(UTF_8) + "-> " + (ended ? exitCode.get() : "still running");
     }
 
     private interface Exit {

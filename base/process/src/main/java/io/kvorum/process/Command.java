@@ -120,8 +120,8 @@ public final class Command {
     /** @throws CommandFailed with the program's error output, if {@code outcome} is a failure */
     public String outputOf(Outcome outcome) {
         if (!outcome.succeeded()) {
-            String said = outcome.errors().isBlank() ? outcome.output() : outcome.errors();
-            throw new CommandFailed(words, "exited with status " + outcome.exitCode() + ": " + said.strip());
+            String reason = outcome.errors().isBlank() ? outcome.output() : outcome.errors();
+            throw new CommandFailed(words, "exited with status " + outcome.exitCode() + ": " + reason.strip());
         }
         return outcome.output();
     }

@@ -78,13 +78,13 @@ final class Housekeeping implements AutoCloseable {
         RuntimeImages images =
                 new RuntimeImages(runtime.cri(), config.paths().containerdRoot(), () -> kept(lists), pods);
         ImageGarbageCollector cleaner = new ImageGarbageCollector(images, limits.images(), clock);
-        NodePressureEviction relief = relief(pods, evictor, recorder, cleaner, evictions);
+        NodePressureEviction pressureEviction = pressureEviction(pods, evictor, recorder, cleaner, evictions);
         repeat("volume-conditions", VOLUME_CHECK_INTERVAL, DEADLINE, () -> tellTroubles(pods.get(), recorder));
         repeat("log-rotation", INTERVAL, DEADLINE, rotation::rotate);
         // On a separate thread, because a registry may be slow.
         repeat("image-lists", INTERVAL, IMAGE_LIST_DEADLINE, lists::pullNew);
         repeat("node-pressure-eviction", INTERVAL, DEADLINE, () -> {
-            relief.step(clock.instant());
+            pressureEviction.step(clock.instant());
             cleaner.step();
         });
     }
@@ -98,7 +98,7 @@ final class Housekeeping implements AutoCloseable {
         }
     }
 
-    private NodePressureEviction relief(
+    private NodePressureEviction pressureEviction(
             Supplier<List<Pod>> pods,
             PodEvictor evictor,
             EventRecorder recorder,

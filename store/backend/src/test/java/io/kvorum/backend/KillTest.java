@@ -31,8 +31,8 @@ class KillTest {
     }
 
     private long writeAndKill(int afterBytes) throws IOException, InterruptedException {
-        Path said = directory.resolve("said");
-        Files.deleteIfExists(said);
+        Path output = directory.resolve("output");
+        Files.deleteIfExists(output);
         Process child = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "--enable-native-access=ALL-UNNAMED",
@@ -43,12 +43,12 @@ class KillTest {
                         System.getProperty("java.class.path"),
                         Writer.class.getName(),
                         directory.toString())
-                .redirectOutput(said.toFile())
+                .redirectOutput(output.toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try {
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-            while (Files.size(said) < afterBytes) {
+            while (Files.size(output) < afterBytes) {
                 assertThat(System.nanoTime()).isLessThan(deadline);
                 assertThat(child.isAlive()).isTrue();
                 LockSupport.parkNanos(1_000_000);
@@ -57,7 +57,7 @@ class KillTest {
             child.destroyForcibly();
             assertThat(child.waitFor(20, TimeUnit.SECONDS)).isTrue();
         }
-        return lastWholeLine(Files.readString(said));
+        return lastWholeLine(Files.readString(output));
     }
 
     private static long lastWholeLine(String text) {

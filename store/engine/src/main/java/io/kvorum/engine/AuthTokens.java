@@ -43,8 +43,8 @@ final class AuthTokens {
         switch (change) {
             case AuthChange.AssignToken assign -> assign(assign.token().text(), assign.user());
             case AuthChange.Disable ignored -> tokens.clear();
-            case AuthChange.DeleteUser delete -> throwOut(delete.user());
-            case AuthChange.ChangePassword password -> throwOut(password.user());
+            case AuthChange.DeleteUser delete -> revokeTokensOf(delete.user());
+            case AuthChange.ChangePassword password -> revokeTokensOf(password.user());
             case AuthChange.Enable ignored -> {}
             case AuthChange.AddUser ignored -> {}
             case AuthChange.GrantRole ignored -> {}
@@ -68,7 +68,7 @@ final class AuthTokens {
         }
     }
 
-    private void throwOut(String user) {
+    private void revokeTokensOf(String user) {
         tokens.values().removeIf(held -> held.user().equals(user));
     }
 }

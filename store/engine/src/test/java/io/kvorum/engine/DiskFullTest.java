@@ -20,16 +20,16 @@ class DiskFullTest {
 
     @Test
     void fullDiskRejectsWritesServesReadsAndRecovers() throws Exception {
-        assertThat(run(Writer.class)).as(said()).isZero();
+        assertThat(run(Writer.class)).as(output()).isZero();
     }
 
     @Test
     void receivedSnapshotIsLoadedOnceThereIsDiskSpace() throws Exception {
-        assertThat(run(Follower.class)).as(said()).isZero();
+        assertThat(run(Follower.class)).as(output()).isZero();
     }
 
-    private String said() throws IOException {
-        return Files.readString(directory.resolve("said"));
+    private String output() throws IOException {
+        return Files.readString(directory.resolve("output"));
     }
 
     /** Runs a main class until it exits. It reports a failure by its exit code and a stack trace. */
@@ -57,7 +57,7 @@ class DiskFullTest {
                         "-c",
                         "mount -t tmpfs -o size=160m tmpfs %s && exec %s".formatted(disk(), command))
                 .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("said").toFile())
+                .redirectOutput(directory.resolve("output").toFile())
                 .start();
         try {
             assertThat(child.waitFor(90, TimeUnit.SECONDS)).isTrue();

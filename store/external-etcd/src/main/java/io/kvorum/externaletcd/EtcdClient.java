@@ -142,8 +142,9 @@ final class EtcdClient {
         try (WatchCall watch = WatchCall.ofNothing(members.current())) {
             while (System.nanoTime() < deadline) {
                 WatchCall.News news = watch.next(deadline);
-                if (news instanceof WatchCall.News.Said(WatchResponse said) && said.getCompactRevision() > 0) {
-                    contact.compacted(new Revision(said.getCompactRevision()));
+                if (news instanceof WatchCall.News.Response(WatchResponse response)
+                        && response.getCompactRevision() > 0) {
+                    contact.compacted(new Revision(response.getCompactRevision()));
                     break;
                 }
             }

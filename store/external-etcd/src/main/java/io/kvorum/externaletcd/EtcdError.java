@@ -20,9 +20,9 @@ final class EtcdError {
 
     /** Returns the error as a single line. */
     String text() {
-        String said = status.getDescription();
+        String message = status.getDescription();
         Throwable cause = status.getCause();
-        String text = said == null ? status.getCode().toString() : said;
+        String text = message == null ? status.getCode().toString() : message;
         return cause == null || cause.getMessage() == null ? text : text + " (" + cause.getMessage() + ")";
     }
 

@@ -67,8 +67,8 @@ final class EtcdWatch implements WatchStream {
                 return progress;
             }
             switch (open.next(deadline)) {
-                case WatchCall.News.Said(WatchResponse said) -> {
-                    Optional<WatchBatch> batch = batch(said, open);
+                case WatchCall.News.Response(WatchResponse response) -> {
+                    Optional<WatchBatch> batch = batch(response, open);
                     if (batch.isPresent()) {
                         return batch;
                     }
@@ -124,25 +124,25 @@ final class EtcdWatch implements WatchStream {
     }
 
     /** Converts a response to a batch of whole revisions. Returns empty if none of those revisions has an event in the watched range. */
-    private Optional<WatchBatch> batch(WatchResponse said, WatchCall from) throws InterruptedException {
-        if (said.getCompactRevision() > 0) {
-            Revision compacted = new Revision(said.getCompactRevision());
+    private Optional<WatchBatch> batch(WatchResponse response, WatchCall from) throws InterruptedException {
+        if (response.getCompactRevision() > 0) {
+            Revision compacted = new Revision(response.getCompactRevision());
             contact.compacted(compacted);
             throw new StoreException.Compacted(compacted);
         }
-        if (said.getCanceled()) {
-            if (said.getCancelReason().contains("permission denied")) {
+        if (response.getCanceled()) {
+            if (response.getCancelReason().contains("permission denied")) {
                 throw new StoreException.AuthRejected(AuthProblem.PERMISSION_DENIED);
             }
             leave(from, System.nanoTime() + PAUSE.toNanos());
             return Optional.empty();
         }
-        if (said.getEventsCount() == 0) {
+        if (response.getEventsCount() == 0) {
             return Optional.empty();
         }
         Revision seen = upTo;
-        List<Event> events = new ArrayList<>(said.getEventsCount());
-        for (Event event : completeRevisions(said)) {
+        List<Event> events = new ArrayList<>(response.getEventsCount());
+        for (Event event : completeRevisions(response)) {
             // a lagging member may repeat events that another one has sent
             if (seen.isBefore(event.now().modified())) {
                 upTo = event.now().modified();
@@ -154,11 +154,11 @@ final class EtcdWatch implements WatchStream {
         return events.isEmpty() ? Optional.empty() : Optional.of(new WatchBatch(upTo, events));
     }
 
-    private List<Event> completeRevisions(WatchResponse said) {
-        said.getEventsList().forEach(event -> incomplete.add(EtcdResponses.event(event)));
+    private List<Event> completeRevisions(WatchResponse response) {
+        response.getEventsList().forEach(event -> incomplete.add(EtcdResponses.event(event)));
         int end = incomplete.size();
         Revision last = incomplete.getLast().now().modified();
-        while (said.getFragment()
+        while (response.getFragment()
                 && end > 0
                 && incomplete.get(end - 1).now().modified().equals(last)) {
             end--;

@@ -65,7 +65,7 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
 
     /** The result of a poll. */
     sealed interface News {
-        record Said(WatchResponse response) implements News {}
+        record Response(WatchResponse response) implements News {}
 
         /** The member is unreachable or is not serving watches. */
         record Ended(Status status) implements News {}
@@ -93,7 +93,7 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> implements Auto
             WatchResponse next = waiting.poll();
             if (next != null) {
                 call.request(1);
-                return new News.Said(next);
+                return new News.Response(next);
             }
             return end == null ? new News.Nothing() : new News.Ended(end);
         } finally {

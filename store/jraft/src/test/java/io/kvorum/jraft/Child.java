@@ -21,7 +21,7 @@ final class Child implements AutoCloseable {
     final long id;
     private final Process process;
     private final PrintWriter in;
-    private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> output = new LinkedBlockingQueue<>();
     private int asked;
 
     Child(Path directory, Path keys, long id, int port, String initial, int snapshotEntries) {
@@ -61,13 +61,13 @@ final class Child implements AutoCloseable {
             for (String line = out.readLine(); line != null; line = out.readLine()) {
                 // the JVM sometimes writes to this stream too
                 if (line.startsWith(ChildMember.ANSWER)) {
-                    said.add(line.substring(ChildMember.ANSWER.length()));
+                    output.add(line.substring(ChildMember.ANSWER.length()));
                 }
             }
         } catch (IOException _) {
             // killed
         }
-        said.add(GONE);
+        output.add(GONE);
     }
 
     private String answerTo(int question) {
@@ -75,12 +75,12 @@ final class Child implements AutoCloseable {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         try {
             while (true) {
-                String line = said.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+                String line = output.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
                 if (line == null) {
                     return "silent";
                 }
                 if (line.equals(GONE)) {
-                    said.add(GONE);
+                    output.add(GONE);
                     return GONE;
                 }
                 if (line.startsWith(number)) {
@@ -96,7 +96,7 @@ final class Child implements AutoCloseable {
     void awaitStart() {
         String first = answerTo(0);
         if (!first.equals("started")) {
-            throw new AssertionError("child %d said: %s".formatted(id, first));
+            throw new AssertionError("child %d printed: %s".formatted(id, first));
         }
     }
 

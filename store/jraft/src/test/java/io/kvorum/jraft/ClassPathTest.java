@@ -56,10 +56,10 @@ class ClassPathTest {
                         directory.toString())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(child.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
+        String output = new String(child.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
 
         assertThat(child.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(said).contains("written and cut").doesNotContain("NoClassDefFoundError", "Vulnerable");
+        assertThat(output).contains("written and cut").doesNotContain("NoClassDefFoundError", "Vulnerable");
         assertThat(child.exitValue()).isZero();
     }
 }

@@ -96,10 +96,10 @@ class FailoverTest {
     private Thread writeThrough(Child child, AtomicBoolean stop) {
         return Thread.ofPlatform().start(() -> {
             while (!stop.get()) {
-                String said = child.ask("write e" + names.incrementAndGet());
-                if (said.startsWith("acked ")) {
-                    acknowledged.add(new Acknowledged(said.substring(6), System.nanoTime()));
-                } else if (said.equals("gone") || said.equals("silent")) {
+                String output = child.ask("write e" + names.incrementAndGet());
+                if (output.startsWith("acked ")) {
+                    acknowledged.add(new Acknowledged(output.substring(6), System.nanoTime()));
+                } else if (output.equals("gone") || output.equals("silent")) {
                     return;
                 } else {
                     // there is no leader

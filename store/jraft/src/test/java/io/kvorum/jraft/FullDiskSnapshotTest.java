@@ -25,7 +25,7 @@ class FullDiskSnapshotTest {
     void memberWithoutSpaceForTheSnapshotReportsItAndRecovers() throws Exception {
         var disk = new SmallDisk(directory, directory.resolve("2/raft"), 48);
 
-        assertThat(disk.run(Joiner.class)).as(disk.said()).isZero();
+        assertThat(disk.run(Joiner.class)).as(disk.output()).isZero();
     }
 
     static final class Joiner {
@@ -78,7 +78,7 @@ class FullDiskSnapshotTest {
     void logIsResetAfterAReceivedSnapshotOnceThereIsSpace() throws Exception {
         var disk = new SmallDisk(directory, directory.resolve("log"), 8);
 
-        assertThat(disk.run(Reset.class)).as(disk.said()).isZero();
+        assertThat(disk.run(Reset.class)).as(disk.output()).isZero();
     }
 
     static final class Reset {

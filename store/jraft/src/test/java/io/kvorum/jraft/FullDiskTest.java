@@ -22,7 +22,7 @@ class FullDiskTest {
     void memberWithAFullDiskTransfersLeadershipRejectsWritesAndRecovers() throws Exception {
         var disk = new SmallDisk(directory, directory.resolve("1/raft"), 24);
 
-        assertThat(disk.run(Child.class)).as(disk.said()).isZero();
+        assertThat(disk.run(Child.class)).as(disk.output()).isZero();
     }
 
     /** The child process. It reports a failure by its exit code and a stack trace. */

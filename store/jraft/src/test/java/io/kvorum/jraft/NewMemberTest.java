@@ -34,8 +34,8 @@ class NewMemberTest {
         Member first = TestMember.voter(1);
         var second = new MemberId(2);
         InetSocketAddress behind = FreePorts.address();
-        var said = new ListAppender<ILoggingEvent>();
-        said.start();
+        var output = new ListAppender<ILoggingEvent>();
+        output.start();
         var logger = (Logger) LoggerFactory.getLogger("com.alipay.sofa.jraft");
         try (var listener = new SlowListener(behind);
                 TestMember lone = TestMember.start(TestMember.config(
@@ -43,15 +43,15 @@ class NewMemberTest {
                 TestMember joiner = TestMember.start(reachedBy(listener.address(), new Member(second, behind, true)))) {
             lone.awaitLead();
             lone.write("before");
-            logger.addAppender(said);
+            logger.addAppender(output);
 
             lone.log.addLearner(new Member(second, listener.address(), true), TestMember.SOON);
 
             joiner.awaitEntry("before");
         } finally {
-            logger.detachAppender(said);
+            logger.detachAppender(output);
         }
-        assertThat(List.copyOf(said.list))
+        assertThat(List.copyOf(output.list))
                 .filteredOn(event -> event.getLevel() == Level.ERROR)
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .filteredOn(text -> text.contains(second.toString()))

@@ -40,7 +40,7 @@ final class SmallDisk {
                         "-c",
                         "mount -t tmpfs -o size=%dm tmpfs %s && exec %s".formatted(mebibytes, mount, command))
                 .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("said").toFile())
+                .redirectOutput(directory.resolve("output").toFile())
                 .start();
         try {
             assertThat(child.waitFor(90, TimeUnit.SECONDS)).isTrue();
@@ -50,7 +50,7 @@ final class SmallDisk {
         }
     }
 
-    String said() throws IOException {
-        return Files.readString(directory.resolve("said"));
+    String output() throws IOException {
+        return Files.readString(directory.resolve("output"));
     }
 }

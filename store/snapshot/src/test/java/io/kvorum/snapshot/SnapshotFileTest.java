@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SnapshotFileTest {
     private static final int MUTATIONS = 2000;
-    /** A few times the file's own size, for the pages, records and complaints of one reading. */
+    /** A few times the file's own size, for the pages, records and errors of one reading. */
     private static final long MAX_ALLOCATED = 16L << 20;
 
     @TempDir

@@ -129,8 +129,8 @@ final class Kine implements AutoCloseable {
                             "--rev=" + revision)
                     .redirectErrorStream(true)
                     .start();
-            try (BufferedReader said = watch.inputReader(StandardCharsets.UTF_8)) {
-                return said.lines().limit(6).toList();
+            try (BufferedReader output = watch.inputReader(StandardCharsets.UTF_8)) {
+                return output.lines().limit(6).toList();
             } finally {
                 watch.destroy();
             }
@@ -147,12 +147,12 @@ final class Kine implements AutoCloseable {
                     new ProcessBuilder(command).redirectInput(input).redirectErrorStream(true);
             builder.environment().put("ETCDCTL_API", "3");
             Process running = builder.start();
-            String said = new String(running.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String output = new String(running.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (!running.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS) || running.exitValue() != 0) {
                 running.destroyForcibly();
-                throw new AssertionError(command + " failed: " + said + process.log());
+                throw new AssertionError(command + " failed: " + output + process.log());
             }
-            return said;
+            return output;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

@@ -28,18 +28,32 @@ final class Repository {
                     .map(token -> token.group(1) == null ? token.group(2) : token.group(1))
                     .toList();
         }
+
+        /** A Java file without its comments and literals. */
+        String code() {
+            return TOKEN.matcher(text).replaceAll(" ");
+        }
     }
 
     private Repository() {}
 
     /** The Java files of the product, without tests. */
     static List<TextFile> productSources() {
-        return MODULE.matcher(read(ROOT.resolve("pom.xml")).text())
-                .results()
-                .map(module -> module.group(1))
+        return modules()
                 .filter(module -> !module.startsWith("tests/"))
                 .flatMap(module -> files(module + "/src/main/java", ".java").stream())
                 .toList();
+    }
+
+    /** The Java files of all modules, with their tests. */
+    static List<TextFile> allSources() {
+        return modules()
+                .flatMap(module -> files(module + "/src", ".java").stream())
+                .toList();
+    }
+
+    private static Stream<String> modules() {
+        return MODULE.matcher(read(ROOT.resolve("pom.xml")).text()).results().map(module -> module.group(1));
     }
 
     /** The files at or below a path whose names have the suffix; none if the path does not exist. */

@@ -11,9 +11,15 @@ import org.junit.jupiter.api.Test;
 /** Rejects words for which Kubernetes has a standard term, in the documentation and in everything that users read. */
 class WordingTest {
     /** A word that is part of a flag, path or identifier does not count, and neither does K3s's term "S3 folder". */
-    private static final Pattern NONSTANDARD = Pattern.compile(
-            "(?i)(?<![-\\w/.$={])(anew|doors?|(?<!S3 )folders?|vouch\\w*|believe[sd]?"
-                    + "|wish(es|ed)?|rooms?|house|somebody|anybody|everybody|whoever|(?<!\\(R\\) )processors?|node agents?|change[sd]? over|will do)(?![-\\w/=(])");
+    private static final Pattern NONSTANDARD =
+            Pattern.compile("(?i)(?<![-\\w/.$={])(anew|doors?|(?<!S3 )folders?|vouch\\w*|believe[sd]?"
+                    + "|wish(es|ed)?|rooms?|house|somebody|anybody|everybody|whoever|(?<!\\(R\\) )processors?|node agents?|change[sd]? over|will do"
+                    + "|complain\\w*|relief|stands? in the store)(?![-\\w/=(])");
+
+    /** Matches a word of a name in camel case or upper case. */
+    private static final Pattern NONSTANDARD_NAME =
+            Pattern.compile("((?<![A-Za-z])(?:complain|door|relief|said|throwOut)"
+                    + "|Complain|Door|Relief|Said|ToldBy|(?<![A-Z])(?:COMPLAIN|DOOR|RELIEF|SAID))");
 
     private static final Pattern QUESTION =
             Pattern.compile("(?m)^/\\*\\*[\\s*]*+((?:What|Who|Whoever|Whether|How|Where|When|Which|Why) \\S+)");
@@ -67,6 +73,15 @@ class WordingTest {
                         .flatMap(file -> file.literals().stream()
                                 .filter(literal -> literal.contains(" "))
                                 .flatMap(literal -> findings(NONSTANDARD, file.path(), literal))))
+                .isEmpty();
+    }
+
+    @Test
+    void namesInTheProductAndItsTestsUseStandardTerms() {
+        assertThat(findings(NONSTANDARD_NAME, "code", "anyDoor(complaints, NOT_SAID, indoor)"))
+                .containsExactly("code: Door", "code: complain", "code: SAID");
+        assertThat(Repository.allSources().stream()
+                        .flatMap(file -> findings(NONSTANDARD_NAME, file.path(), file.code())))
                 .isEmpty();
     }
 

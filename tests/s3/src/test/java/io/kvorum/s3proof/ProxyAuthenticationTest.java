@@ -63,7 +63,7 @@ class ProxyAuthenticationTest {
     }
 
     private static String listed(String proxy) throws IOException, InterruptedException {
-        Path said = directory.resolve("said");
+        Path output = directory.resolve("output");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "@" + Path.of("../../dist/launcher/jvm.options").toRealPath(),
@@ -75,14 +75,14 @@ class ProxyAuthenticationTest {
                         server.certificate().toString(),
                         proxy)
                 .redirectErrorStream(true)
-                .redirectOutput(said.toFile())
+                .redirectOutput(output.toFile())
                 .start();
         try {
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         } finally {
             process.destroyForcibly();
         }
-        return Files.readString(said, StandardCharsets.UTF_8);
+        return Files.readString(output, StandardCharsets.UTF_8);
     }
 
     /** Lists the bucket once. */

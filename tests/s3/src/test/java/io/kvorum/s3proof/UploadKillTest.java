@@ -99,10 +99,10 @@ class UploadKillTest {
 
     private static void killedUpload(Path file, String name, int port, int partsSent, int further) throws Exception {
         Process child = child(file, name, port);
-        try (BufferedReader said = child.inputReader()) {
-            await(said, "uploading");
+        try (BufferedReader output = child.inputReader()) {
+            await(output, "uploading");
             for (int i = 0; i < partsSent; i++) {
-                await(said, "a part arrived");
+                await(output, "a part arrived");
             }
             child.waitFor(further, TimeUnit.MILLISECONDS);
         } finally {
@@ -111,10 +111,10 @@ class UploadKillTest {
     }
 
     /** Skips what libraries log. */
-    private static void await(BufferedReader said, String wanted) throws IOException {
-        String line = said.readLine();
+    private static void await(BufferedReader output, String wanted) throws IOException {
+        String line = output.readLine();
         while (line != null && !line.equals(wanted)) {
-            line = said.readLine();
+            line = output.readLine();
         }
         assertThat(line).isEqualTo(wanted);
     }

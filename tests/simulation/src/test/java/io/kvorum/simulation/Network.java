@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 /** Delays, duplicates, reorders and drops messages. Not thread-safe. */
 final class Network {
     private final EventQueue agenda;
-    private final Map<Integer, BiConsumer<Integer, Message>> doors = new TreeMap<>();
+    private final Map<Integer, BiConsumer<Integer, Message>> receivers = new TreeMap<>();
     private final Set<String> cut = new TreeSet<>();
     private double loss;
     private double duplication;
@@ -25,12 +25,12 @@ final class Network {
         slowness = itsSlowness;
     }
 
-    void open(int member, BiConsumer<Integer, Message> door) {
-        doors.put(member, door);
+    void open(int member, BiConsumer<Integer, Message> receiver) {
+        receivers.put(member, receiver);
     }
 
     void close(int member) {
-        doors.remove(member);
+        receivers.remove(member);
     }
 
     /** Drops all further messages from one member to the other. */
@@ -59,10 +59,10 @@ final class Network {
     }
 
     private void deliver(int from, int to, Message message) {
-        BiConsumer<Integer, Message> door = doors.get(to);
-        if (door != null && !cut.contains(from + ">" + to)) {
+        BiConsumer<Integer, Message> receiver = receivers.get(to);
+        if (receiver != null && !cut.contains(from + ">" + to)) {
             agenda.note(from + " to " + to);
-            door.accept(from, message);
+            receiver.accept(from, message);
         }
     }
 }

@@ -42,7 +42,7 @@ final class LargeTransfer {
     String run() throws InterruptedException {
         List<MemberSlot> followers = parts.membership().followers();
         MemberSlot receiver = followers.getFirst();
-        var writes = new BulkWrites(rack.door(followers.getLast().host()), parts.tally(), random);
+        var writes = new BulkWrites(rack.connection(followers.getLast().host()), parts.tally(), random);
         rack.kill(receiver);
         fill(writes);
         parts.site().throttle(receiver.host(), plan.kbitPerSecond());
@@ -71,7 +71,7 @@ final class LargeTransfer {
             parts.verdict().broken("a member that catches up does not stall the others", result);
         }
         if (new Recovery(parts).recoverAndCompare()) {
-            writes.delete(rack.doors());
+            writes.delete(rack.connections());
         }
         return result;
     }
@@ -104,9 +104,9 @@ final class LargeTransfer {
     }
 
     private boolean servesReads(MemberSlot seat) {
-        MemberConnection door = rack.door(seat.host());
-        door.retryNow();
-        return FaultInjector.revision(door, READ_TIMEOUT).isPresent();
+        MemberConnection connection = rack.connection(seat.host());
+        connection.retryNow();
+        return FaultInjector.revision(connection, READ_TIMEOUT).isPresent();
     }
 
     private Duration limit() {

@@ -48,7 +48,7 @@ final class SendQueueBacklog {
         }
         List<MemberSlot> followers = parts.membership().followers();
         MemberSlot leader = parts.membership().leader().orElse(followers.getLast());
-        var writes = new BulkWrites(rack.door(leader.host()), parts.tally(), random);
+        var writes = new BulkWrites(rack.connection(leader.host()), parts.tally(), random);
         parts.tally().fault("Backlog");
         parts.site().throttle(followers.getFirst().host(), 2150 + random.nextInt(200));
         for (int count : LARGE_WRITES) {
@@ -62,7 +62,7 @@ final class SendQueueBacklog {
             burst(writes, followers.subList(1, followers.size()));
         }
         if (recovery.recoverAndCompare()) {
-            writes.delete(rack.doors());
+            writes.delete(rack.connections());
             rack.restartAllWith(List.of());
             recovery.recoverAndCompare();
         }

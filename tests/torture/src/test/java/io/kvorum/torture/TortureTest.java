@@ -80,7 +80,7 @@ class TortureTest {
     private static void awaitAnswers(MemberSlots rack, List<MemberSlot> seats) throws InterruptedException {
         for (MemberSlot seat : seats) {
             boolean answers = Recovery.await(
-                    () -> FaultInjector.revision(rack.door(seat.host()), Duration.ofSeconds(1))
+                    () -> FaultInjector.revision(rack.connection(seat.host()), Duration.ofSeconds(1))
                             .isPresent(),
                     Duration.ofSeconds(30));
             assertThat(answers).as("h%d answers", seat.host()).isTrue();

@@ -26,7 +26,7 @@ final class AuditLog implements AutoCloseable {
     private static final int MAX_BYTES = 16 << 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration LAST_WRITES = Duration.ofSeconds(3);
-    private static final Duration COMPLAINT_PAUSE = Duration.ofMinutes(1);
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
     /** The value of {@code audit-log-mode}: whether a request waits for its event to be written. */
     enum Mode {
@@ -46,7 +46,7 @@ final class AuditLog implements AutoCloseable {
 
     private final AtomicLong events = new AtomicLong();
     private final Counter lost;
-    private final AtomicLong complained = new AtomicLong(System.nanoTime() - COMPLAINT_PAUSE.toNanos());
+    private final AtomicLong lastWarningNanos = new AtomicLong(System.nanoTime() - WARNING_INTERVAL.toNanos());
     private final AtomicBoolean isLossReported = new AtomicBoolean();
     private final BackgroundTask task =
             BackgroundTask.named("audit-log").continuously().onPlatformThread().build(this::writeNext);
@@ -97,10 +97,10 @@ final class AuditLog implements AutoCloseable {
     private void lose(String why) {
         lost.labelValues(PLUGIN).inc();
         long now = System.nanoTime();
-        long before = complained.get();
+        long before = lastWarningNanos.get();
         if (!isLossReported.get()
-                && now - before >= COMPLAINT_PAUSE.toNanos()
-                && complained.compareAndSet(before, now)) {
+                && now - before >= WARNING_INTERVAL.toNanos()
+                && lastWarningNanos.compareAndSet(before, now)) {
             isLossReported.set(true);
             log.atError()
                     .addKeyValue("reason", why)

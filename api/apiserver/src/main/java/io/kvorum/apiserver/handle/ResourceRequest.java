@@ -180,9 +180,10 @@ record ResourceRequest(
                 .replace('\n', ' ')
                 .replace('\r', ' ');
         String header = "299 - \"" + quoted + "\"";
-        List<String> said = exchange.responseHeaders().all("Warning");
-        int length = header.length() + said.stream().mapToInt(String::length).sum();
-        if (!said.contains(header) && length <= MAX_WARNING_CHARS) {
+        List<String> warnings = exchange.responseHeaders().all("Warning");
+        int length =
+                header.length() + warnings.stream().mapToInt(String::length).sum();
+        if (!warnings.contains(header) && length <= MAX_WARNING_CHARS) {
             exchange.responseHeaders().add("Warning", header);
         }
     }

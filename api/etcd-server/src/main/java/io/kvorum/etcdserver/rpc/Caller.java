@@ -64,7 +64,7 @@ public record Caller(String token, String commonName, boolean requiresLeader) {
                     context,
                     call,
                     headers,
-                    isLed ? (kept, said) -> RequireLeaderCall.start(kept, leader, said, next) : next);
+                    isLed ? (kept, metadata) -> RequireLeaderCall.start(kept, leader, metadata, next) : next);
         }
 
         private static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, EtcdError problem) {

@@ -173,12 +173,12 @@ class HttpEndpointsTest {
     @Test
     void curlNeedsOnlyTheCa() {
         assumeTrue(Files.isExecutable(CURL), "curl is not installed");
-        String said = Commands.run(
+        String output = Commands.run(
                 List.of(CURL.toString(), "-sf", "--cacert", keys.ca().toString(), ours.endpoint() + "/health"),
                 Map.of(),
                 "",
                 Duration.ofSeconds(20));
-        assertThat(said).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}exit 0\n");
+        assertThat(output).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}exit 0\n");
     }
 
     @Test

@@ -47,11 +47,11 @@ public final class CronJob implements PodSpecKind {
     /** Validates the name of a CronJob. The names of its Jobs are eleven characters longer and must fit into a label value. */
     @Override
     public List<String> checkName(String name) {
-        List<String> complaints = new ArrayList<>(Names.dns1123Subdomain(name));
+        List<String> errors = new ArrayList<>(Names.dns1123Subdomain(name));
         if (name.length() > 52) {
-            complaints.add("must be no more than 52 characters");
+            errors.add("must be no more than 52 characters");
         }
-        return complaints;
+        return errors;
     }
 
     @Override

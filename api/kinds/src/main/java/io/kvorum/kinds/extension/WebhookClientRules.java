@@ -93,8 +93,8 @@ final class WebhookClientRules {
             if (segments[i].isEmpty()) {
                 problems.invalid(at, path, "segment[%d] may not be empty".formatted(i));
             } else {
-                for (String complaint : Names.dns1123Subdomain(segments[i])) {
-                    problems.invalid(at, path, "segment[%d]: %s".formatted(i, complaint));
+                for (String error : Names.dns1123Subdomain(segments[i])) {
+                    problems.invalid(at, path, "segment[%d]: %s".formatted(i, error));
                 }
             }
         }

@@ -118,25 +118,25 @@ final class OsRules {
         } else if (parts.length > 2) {
             return List.of("runAsUserName cannot contain more than one backslash");
         }
-        List<String> complaints = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         if (parts.length == 2 && parts[0].length() > MAX_DOMAIN_CHARS) {
-            complaints.add("runAsUserName's Domain length must be under 256 characters");
+            errors.add("runAsUserName's Domain length must be under 256 characters");
         } else if (parts.length == 2
                 && !NETBIOS_DOMAIN.matcher(parts[0]).matches()
                 && !DNS_DOMAIN.matcher(parts[0]).matches()) {
-            complaints.add("runAsUserName's Domain doesn't match the NetBios nor the DNS format");
+            errors.add("runAsUserName's Domain doesn't match the NetBios nor the DNS format");
         }
         String user = parts[parts.length - 1];
         if (user.isEmpty()) {
-            complaints.add("runAsUserName's User cannot be empty");
+            errors.add("runAsUserName's User cannot be empty");
         } else if (user.length() > MAX_USER_CHARS) {
-            complaints.add("runAsUserName's User length must not be longer than 104 characters");
+            errors.add("runAsUserName's User length must not be longer than 104 characters");
         } else if (user.matches("[. ]+")) {
-            complaints.add("runAsUserName's User cannot contain only periods or spaces");
+            errors.add("runAsUserName's User cannot contain only periods or spaces");
         }
         if (user.chars().anyMatch(c -> NOT_IN_USER_NAMES.indexOf(c) >= 0)) {
-            complaints.add("runAsUserName's User cannot contain the following characters: " + NOT_IN_USER_NAMES);
+            errors.add("runAsUserName's User cannot contain the following characters: " + NOT_IN_USER_NAMES);
         }
-        return complaints;
+        return errors;
     }
 }

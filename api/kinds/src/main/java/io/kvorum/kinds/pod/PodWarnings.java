@@ -67,11 +67,11 @@ public final class PodWarnings {
 
     private static void name(ObjectNode object, String use, List<String> warnings) {
         String name = Tree.text(object, "metadata", "name");
-        List<String> complaints = Names.dns1123Label(name);
-        if (!complaints.isEmpty()) {
+        List<String> errors = Names.dns1123Label(name);
+        if (!errors.isEmpty()) {
             warnings.add(
                     "metadata.name: this is used in %s, which can result in surprising behavior; a DNS label is recommended: [%s]"
-                            .formatted(use, String.join(" ", complaints)));
+                            .formatted(use, String.join(" ", errors)));
         }
     }
 

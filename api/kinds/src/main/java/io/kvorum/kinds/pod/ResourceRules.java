@@ -64,14 +64,14 @@ public final class ResourceRules {
 
     /** Validates the name of any resource, and reports at the given field. */
     public static void name(Field at, String name) {
-        List<String> complaints = Names.qualified(name);
-        complaints.forEach(complaint -> at.problems().invalid(at.place(), name, complaint));
+        List<String> errors = Names.qualified(name);
+        errors.forEach(error -> at.problems().invalid(at.place(), name, error));
         boolean isStandard = OF_CONTAINERS.contains(name)
                 || OBJECT_COUNTS.contains(name)
                 || OTHER_STANDARD.contains(name)
                 || name.startsWith(HUGE_PAGES)
                 || name.startsWith("requests." + HUGE_PAGES);
-        if (complaints.isEmpty() && !name.contains("/") && !isStandard) {
+        if (errors.isEmpty() && !name.contains("/") && !isStandard) {
             at.problems().invalid(at.place(), name, "must be a standard resource type or fully qualified");
         }
     }
@@ -146,10 +146,10 @@ public final class ResourceRules {
         }
     }
 
-    /** @param complaint the message for zero or less */
-    public static void positive(ValidationPath at, String text, String complaint, ValidationErrors problems) {
+    /** @param error the message for zero or less */
+    public static void positive(ValidationPath at, String text, String error, ValidationErrors problems) {
         if (quantity(text).filter(each -> each.compareTo(Quantity.ZERO) <= 0).isPresent()) {
-            problems.invalid(at, text, complaint);
+            problems.invalid(at, text, error);
         }
     }
 

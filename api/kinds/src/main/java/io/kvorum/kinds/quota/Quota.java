@@ -80,7 +80,7 @@ public record Quota(
     }
 
     /** Returns upstream's error if the pod does not specify a resource that the quota requires. */
-    public Optional<String> complaint(GroupVersionResource resource, JsonNode pod) {
+    public Optional<String> violation(GroupVersionResource resource, JsonNode pod) {
         Set<String> wanted = new TreeSet<>(hard.keySet());
         wanted.retainAll(TO_BE_SPECIFIED);
         if (!resource.qualified().equals("pods") || wanted.isEmpty() || !covers(resource, pod)) {
@@ -105,9 +105,9 @@ public record Quota(
     }
 
     private static Set<String> specified(JsonNode holder) {
-        SortedMap<String, Quantity> said = new TreeMap<>();
-        Usage.addCompute(said, PodResources.of(holder, "requests"), PodResources.of(holder, "limits"));
-        return said.keySet();
+        SortedMap<String, Quantity> declared = new TreeMap<>();
+        Usage.addCompute(declared, PodResources.of(holder, "requests"), PodResources.of(holder, "limits"));
+        return declared.keySet();
     }
 
     /** Returns the usage after adding these amounts. */

@@ -205,7 +205,7 @@ public final class ResourceQuotas {
             Quota quota = Quota.of(format().tree(stored));
             SortedMap<String, Quantity> more = increase(quota, resource, next, old);
             if (old == null || !more.isEmpty()) { // objects that predate the quota stay allowed
-                quota.complaint(resource, next).ifPresent(why -> reject(path, why));
+                quota.violation(resource, next).ifPresent(why -> reject(path, why));
             }
             if (more.isEmpty()) {
                 continue;

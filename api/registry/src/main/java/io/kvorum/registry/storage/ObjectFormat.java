@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Defines how objects of one resource stand in the store and how they are served from there. Immutable.
+ * Converts the objects of one resource between their stored and their served form. Immutable.
  *
  * <p>Stored form: JSON that begins with kind, apiVersion and metadata in this order and holds no resourceVersion, so that
  * the resourceVersion can be put in at a known place without parsing:

@@ -91,9 +91,9 @@ class SnapshotInS3Test {
         return "<ListBucketResult><IsTruncated>false</IsTruncated>%s</ListBucketResult>".formatted(contents);
     }
 
-    private record Said(int exitCode, String out, String err) {}
+    private record Result(int exitCode, String out, String err) {}
 
-    private Said run(String command, String... more) throws IOException {
+    private Result run(String command, String... more) throws IOException {
         Path config = Files.writeString(
                 directory.resolve("config.yaml"),
                 "etcd-s3-folder: edge/site-01\netcd-s3-bucket: backups\netcd-s3-insecure: true\netcd-s3-endpoint: 127.0.0.1:%d\n"
@@ -108,12 +108,12 @@ class SnapshotInS3Test {
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(arguments.toArray(String[]::new));
-        return new Said(exitCode, out.toString(), err.toString());
+        return new Result(exitCode, out.toString(), err.toString());
     }
 
     @Test
     void withTheS3FlagASnapshotNameRefersToTheServersBucket() throws IOException {
-        Said verified = run("verify", "--etcd-s3", "on-demand-h1");
+        Result verified = run("verify", "--etcd-s3", "on-demand-h1");
 
         assertThat(verified.exitCode()).describedAs(verified.err()).isZero();
         assertThat(verified.err()).contains("resolves to " + NEW);
@@ -124,7 +124,7 @@ class SnapshotInS3Test {
 
     @Test
     void s3AddressSelectsTheBucket() throws IOException {
-        Said shown = run("show", "-o", "json", "--etcd-s3-bucket", "another", "s3://backups/edge/site-01/" + OLD);
+        Result shown = run("show", "-o", "json", "--etcd-s3-bucket", "another", "s3://backups/edge/site-01/" + OLD);
 
         assertThat(shown.exitCode()).describedAs(shown.err()).isZero();
         assertThat(shown.out()).contains("\"file\" : \"s3://backups/edge/site-01/" + OLD, "\"objectCount\" : 1");
@@ -139,7 +139,7 @@ class SnapshotInS3Test {
         String local = directory.resolve("old").toString();
 
         assertThat(run("diff", "--etcd-s3", local, OLD).exitCode()).isZero();
-        Said differing = run("diff", "--etcd-s3", local, NEW);
+        Result differing = run("diff", "--etcd-s3", local, NEW);
 
         assertThat(differing.exitCode()).isOne();
         assertThat(differing.out()).isEqualToIgnoringNewLines("+ /registry/configmaps/default/b");
@@ -151,7 +151,7 @@ class SnapshotInS3Test {
         damaged[damaged.length / 2] ^= 1;
         objects.put("edge/site-01/" + NEW, damaged);
 
-        Said verified = run("verify", "--etcd-s3", NEW);
+        Result verified = run("verify", "--etcd-s3", NEW);
 
         assertThat(verified.exitCode()).isOne();
         assertThat(verified.err()).contains("SHA-256");

@@ -69,7 +69,7 @@ class SnapshotTokenTest {
         var arguments = new ArrayList<>(List.of("etcd-snapshot", "verify", "--data-dir", directory.toString()));
         arguments.addAll(List.of(token));
         arguments.add(directory.resolve("saved").toString());
-        var said = new PrintWriter(new StringWriter());
-        return Main.commandLine().setOut(said).setErr(said).execute(arguments.toArray(String[]::new));
+        var output = new PrintWriter(new StringWriter());
+        return Main.commandLine().setOut(output).setErr(output).execute(arguments.toArray(String[]::new));
     }
 }

@@ -98,8 +98,8 @@ public final class PortForward {
     private void converse(SpdyConnection connection, Socket caller, int port) {
         try (caller) {
             String request = String.valueOf(requests.getAndIncrement());
-            ByteArrayOutputStream complaint = new ByteArrayOutputStream();
-            SpdyStream error = connection.open(headers("error", port, request), new Collecting(complaint));
+            ByteArrayOutputStream errorText = new ByteArrayOutputStream();
+            SpdyStream error = connection.open(headers("error", port, request), new Collecting(errorText));
             error.finish();
             OutputStream back = caller.getOutputStream();
             SpdyStream data = connection.open(headers("data", port, request), new Answering(caller, back));
@@ -110,9 +110,9 @@ public final class PortForward {
             }
             data.finish();
             data.awaitEnd(1, TimeUnit.MINUTES);
-            if (error.awaitEnd(5, TimeUnit.SECONDS) && complaint.size() > 0) {
+            if (error.awaitEnd(5, TimeUnit.SECONDS) && errorText.size() > 0) {
                 err.println(
-                        "port %d: %s".formatted(port, complaint.toString(UTF_8).strip()));
+                        "port %d: %s".formatted(port, errorText.toString(UTF_8).strip()));
             }
         } catch (IOException gone) {
             // one side closed the connection

@@ -55,8 +55,8 @@ public final class GoNumbers {
 
     public static Duration parseDuration(String text) {
         return GoDuration.read(text).orElseThrow(() -> {
-            String complaint = text.matches("[+-]?[0-9.]+") ? "missing unit in duration" : "invalid duration";
-            return new Malformed("time: %s \"%s\"".formatted(complaint, text));
+            String error = text.matches("[+-]?[0-9.]+") ? "missing unit in duration" : "invalid duration";
+            return new Malformed("time: %s \"%s\"".formatted(error, text));
         });
     }
 }

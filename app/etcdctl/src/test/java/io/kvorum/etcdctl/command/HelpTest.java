@@ -55,11 +55,11 @@ class HelpTest {
     private static String help(List<String> path) {
         List<String> arguments = new ArrayList<>(path);
         arguments.add("--help");
-        var said = new ByteArrayOutputStream();
-        var out = new PrintStream(said, true, UTF_8);
+        var output = new ByteArrayOutputStream();
+        var out = new PrintStream(output, true, UTF_8);
         int exitCode = Etcdctl.run(
                 arguments.toArray(String[]::new), Map.of(), new ByteArrayInputStream(new byte[0]), out, out);
-        assertThat(exitCode).as("%s: %s", path, said).isZero();
-        return said.toString(UTF_8);
+        assertThat(exitCode).as("%s: %s", path, output).isZero();
+        return output.toString(UTF_8);
     }
 }

@@ -116,8 +116,8 @@ public final class ConfigurationCheck {
         attempt(
                 "registries",
                 () -> RegistriesFile.read(node.registriesFile())
-                        .complaints()
-                        .forEach(complaint -> add(Result.WARNING, "registries", complaint)));
+                        .warnings()
+                        .forEach(warning -> add(Result.WARNING, "registries", warning)));
     }
 
     private void checkManifest(ManifestPreview manifest, List<String> disabled) {

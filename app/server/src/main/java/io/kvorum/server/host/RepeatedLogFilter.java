@@ -24,7 +24,7 @@ final class RepeatedLogFilter extends TurboFilter {
     private final String prefix;
     private final List<String> routine;
     private final LongSupplier nanoTime;
-    private final Map<String, Long> lastSaid = new ConcurrentHashMap<>();
+    private final Map<String, Long> lastLogged = new ConcurrentHashMap<>();
 
     /**
      * @param prefix the name prefix of the loggers to filter
@@ -53,11 +53,11 @@ final class RepeatedLogFilter extends TurboFilter {
             return FilterReply.DENY;
         }
         long now = nanoTime.getAsLong();
-        Long due = lastSaid.size() < MOST ? lastSaid.putIfAbsent(format, now) : lastSaid.get(format);
+        Long due = lastLogged.size() < MOST ? lastLogged.putIfAbsent(format, now) : lastLogged.get(format);
         if (due == null) {
             return FilterReply.NEUTRAL;
         }
-        boolean isDue = now - due > WHILE.toNanos() && lastSaid.replace(format, due, now);
+        boolean isDue = now - due > WHILE.toNanos() && lastLogged.replace(format, due, now);
         return isDue ? FilterReply.NEUTRAL : FilterReply.DENY;
     }
 }

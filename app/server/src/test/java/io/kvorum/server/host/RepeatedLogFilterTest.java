@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 class RepeatedLogFilterTest {
     private final AtomicLong time = new AtomicLong();
     private final LoggerContext context = new LoggerContext();
-    private final ListAppender<ILoggingEvent> said = new ListAppender<>();
+    private final ListAppender<ILoggingEvent> output = new ListAppender<>();
 
     private Logger logger(String name) {
         context.addTurboFilter(new RepeatedLogFilter("library", Logging.ROUTINE_RAFT_MESSAGES, time::get));
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
-        said.start();
-        root.addAppender(said);
+        output.start();
+        root.addAppender(output);
         return context.getLogger(name);
     }
 
@@ -34,7 +34,7 @@ class RepeatedLogFilterTest {
             time.addAndGet(Duration.ofMillis(250).toNanos());
         }
 
-        assertThat(said.list).hasSize(2);
+        assertThat(output.list).hasSize(2);
     }
 
     @Test
@@ -45,7 +45,7 @@ class RepeatedLogFilterTest {
         library.warn("Node {} PreVote to {} error: {}.", "self", "peer", "refused");
         library.error("Fail to init log storage.");
 
-        assertThat(said.list).extracting(ILoggingEvent::getMessage).containsExactly("Fail to init log storage.");
+        assertThat(output.list).extracting(ILoggingEvent::getMessage).containsExactly("Fail to init log storage.");
     }
 
     @Test
@@ -55,7 +55,7 @@ class RepeatedLogFilterTest {
         library.info("steps down");
         library.warn("steps down");
 
-        assertThat(said.list).hasSize(1);
+        assertThat(output.list).hasSize(1);
     }
 
     @Test
@@ -65,6 +65,6 @@ class RepeatedLogFilterTest {
         ours.warn("again");
         ours.warn("again");
 
-        assertThat(said.list).hasSize(2);
+        assertThat(output.list).hasSize(2);
     }
 }

@@ -42,15 +42,15 @@ public final class Names {
     /** A DNS name of at least two labels, with or without a final dot. */
     public static List<String> fullyQualifiedDomain(String name) {
         String bare = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
-        List<String> complaints = dns1123Subdomain(bare);
-        if (complaints.isEmpty() && !bare.contains(".")) {
+        List<String> errors = dns1123Subdomain(bare);
+        if (errors.isEmpty() && !bare.contains(".")) {
             return List.of("should be a domain with at least two segments separated by dots");
         }
-        return complaints.isEmpty()
+        return errors.isEmpty()
                 ? Stream.of(bare.split("\\."))
                         .flatMap(label -> dns1123Label(label).stream())
                         .toList()
-                : complaints;
+                : errors;
     }
 
     /** Validates an RFC 1035 label, such as a kind or version name, which must start with a letter. */
@@ -85,24 +85,24 @@ public final class Names {
             return List.of("a qualified name must " + text
                     + " with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')");
         }
-        List<String> complaints = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         if (parts.length == 2) {
             if (parts[0].isEmpty()) {
-                complaints.add("prefix part must be non-empty");
+                errors.add("prefix part must be non-empty");
             } else {
-                dns1123Subdomain(parts[0]).forEach(each -> complaints.add("prefix part " + each));
+                dns1123Subdomain(parts[0]).forEach(each -> errors.add("prefix part " + each));
             }
         }
         String last = parts[parts.length - 1];
         if (last.isEmpty()) {
-            complaints.add("name part must be non-empty");
+            errors.add("name part must be non-empty");
         } else if (length(last) > 63) {
-            complaints.add("name part must be no more than 63 characters");
+            errors.add("name part must be no more than 63 characters");
         }
         if (!NameSyntax.isQualified(last)) {
-            complaints.add("name part must " + text);
+            errors.add("name part must " + text);
         }
-        return complaints;
+        return errors;
     }
 
     public static List<String> labelValue(String value) {
@@ -117,20 +117,20 @@ public final class Names {
 
     /** Validates a ConfigMap or Secret key. */
     public static List<String> configKey(String key) {
-        List<String> complaints = new ArrayList<>(check(
+        List<String> errors = new ArrayList<>(check(
                 key,
                 253,
                 NameSyntax::isConfigKey,
                 "a valid config key must consist of alphanumeric characters, '-', '_' or '.' (e.g. 'key.name',  or"
                         + " 'KEY_NAME',  or 'key-name', regex used for validation is '" + CONFIG_KEY + "')"));
         if (key.equals(".")) {
-            complaints.add("must not be '.'");
+            errors.add("must not be '.'");
         } else if (key.equals("..")) {
-            complaints.add("must not be '..'");
+            errors.add("must not be '..'");
         } else if (key.startsWith("..")) {
-            complaints.add("must not start with '..'");
+            errors.add("must not start with '..'");
         }
-        return complaints;
+        return errors;
     }
 
     /** Validates an environment variable name with the relaxed rule that upstream uses since 1.34. */
@@ -147,45 +147,45 @@ public final class Names {
         if (name.equals(".") || name.equals("..")) {
             return List.of("may not be '" + name + "'");
         }
-        List<String> complaints = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         for (String forbidden : List.of("/", "%")) {
             if (name.contains(forbidden)) {
-                complaints.add("may not contain '" + forbidden + "'");
+                errors.add("may not contain '" + forbidden + "'");
             }
         }
-        return complaints;
+        return errors;
     }
 
     /** Validates the name of a container port or of a Service's target port. */
     public static List<String> portName(String name) {
-        List<String> complaints = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         if (length(name) > 15) {
-            complaints.add("must be no more than 15 characters");
+            errors.add("must be no more than 15 characters");
         }
         if (!IS_PORT_NAME.matcher(name).matches()) {
-            complaints.add("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
+            errors.add("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
         }
         if (name.chars().noneMatch(c -> c >= 'a' && c <= 'z')) {
-            complaints.add("must contain at least one letter (a-z)");
+            errors.add("must contain at least one letter (a-z)");
         }
         if (name.contains("--")) {
-            complaints.add("must not contain consecutive hyphens");
+            errors.add("must not contain consecutive hyphens");
         }
         if (name.startsWith("-") || name.endsWith("-")) {
-            complaints.add("must not begin or end with a hyphen");
+            errors.add("must not begin or end with a hyphen");
         }
-        return complaints;
+        return errors;
     }
 
-    private static List<String> check(String name, int maxBytes, Predicate<String> shape, String complaint) {
-        List<String> complaints = new ArrayList<>();
+    private static List<String> check(String name, int maxBytes, Predicate<String> shape, String error) {
+        List<String> errors = new ArrayList<>();
         if (length(name) > maxBytes) {
-            complaints.add("must be no more than " + maxBytes + " characters");
+            errors.add("must be no more than " + maxBytes + " characters");
         }
         if (!shape.test(name)) {
-            complaints.add(complaint);
+            errors.add(error);
         }
-        return complaints;
+        return errors;
     }
 
     private static int length(String text) {

@@ -62,18 +62,18 @@ public record Requirement(String key, Operator operator, List<String> values) {
     }
 
     private static void checkKey(String key) {
-        List<String> complaints = Names.qualified(key);
-        if (!complaints.isEmpty()) {
-            throw new MalformedSelector("key: Invalid value: \"%s\": %s".formatted(key, String.join("; ", complaints)));
+        List<String> errors = Names.qualified(key);
+        if (!errors.isEmpty()) {
+            throw new MalformedSelector("key: Invalid value: \"%s\": %s".formatted(key, String.join("; ", errors)));
         }
     }
 
     private static void checkValues(String key, List<String> values) {
         for (int i = 0; i < values.size(); i++) {
-            List<String> complaints = Names.labelValue(values.get(i));
-            if (!complaints.isEmpty()) {
+            List<String> errors = Names.labelValue(values.get(i));
+            if (!errors.isEmpty()) {
                 throw new MalformedSelector("values[%d][%s]: Invalid value: \"%s\": %s"
-                        .formatted(i, key, values.get(i), String.join("; ", complaints)));
+                        .formatted(i, key, values.get(i), String.join("; ", errors)));
             }
         }
     }

@@ -92,8 +92,8 @@ public final class ValidationErrors {
     }
 
     /** Adds one error for each message from {@link Names}. */
-    public void invalid(ValidationPath at, String value, List<String> complaints) {
-        complaints.forEach(complaint -> invalid(at, value, complaint));
+    public void invalid(ValidationPath at, String value, List<String> errors) {
+        errors.forEach(error -> invalid(at, value, error));
     }
 
     public void unsupported(ValidationPath at, String value, List<String> supported) {

@@ -27,7 +27,7 @@ public final class WebSocket implements AutoCloseable {
     /** Each frame is written in one call, so that frames of different threads do not interleave. */
     private final BufferedOutputStream out;
 
-    private final AtomicBoolean saidGoodbye = new AtomicBoolean();
+    private final AtomicBoolean hasSentClose = new AtomicBoolean();
     private Frame.@Nullable Incoming incoming;
 
     private WebSocket(Exchange.Duplex wire) {
@@ -125,7 +125,7 @@ public final class WebSocket implements AutoCloseable {
 
     /** Sends a close frame with this status code; the client responds with its own. */
     public void sayGoodbye(int reason) throws IOException {
-        if (saidGoodbye.compareAndSet(false, true)) {
+        if (hasSentClose.compareAndSet(false, true)) {
             send(new Frame(
                     Frame.CLOSE,
                     true,

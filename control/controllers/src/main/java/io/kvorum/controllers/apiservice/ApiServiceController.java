@@ -104,15 +104,16 @@ public final class ApiServiceController extends KeyedController {
 
     /** Writes the Available condition if it has changed. The condition's time is that of the last change of availability. */
     private void say(APIService apiService, Availability now) {
-        Optional<APIServiceCondition> said = conditions(apiService).stream()
+        Optional<APIServiceCondition> current = conditions(apiService).stream()
                 .filter(condition -> AVAILABLE.equals(condition.getType()))
                 .findFirst();
         String status = now.isAvailable() ? "True" : "False";
-        boolean isSameStatus =
-                said.map(APIServiceCondition::getStatus).filter(status::equals).isPresent();
+        boolean isSameStatus = current.map(APIServiceCondition::getStatus)
+                .filter(status::equals)
+                .isPresent();
         boolean isSame = isSameStatus
-                && said.map(APIServiceCondition::getReason).equals(Optional.of(now.reason()))
-                && said.map(APIServiceCondition::getMessage).equals(Optional.of(now.message()));
+                && current.map(APIServiceCondition::getReason).equals(Optional.of(now.reason()))
+                && current.map(APIServiceCondition::getMessage).equals(Optional.of(now.message()));
         if (isSame) {
             return;
         }
@@ -127,7 +128,7 @@ public final class ApiServiceController extends KeyedController {
                                 .withMessage(now.message())
                                 .withLastTransitionTime(
                                         isSameStatus
-                                                ? said.get().getLastTransitionTime()
+                                                ? current.get().getLastTransitionTime()
                                                 : OptionalFields.now(context.clock()))
                                 .build())
                         .endStatus()

@@ -34,7 +34,7 @@ public final class LoadBalancerCleanupController extends KeyedController {
     @Override
     protected Result reconcile(ObjectKey key) {
         services.find(key)
-                .filter(service -> Finalizers.has(service, FINALIZER) && isOver(service))
+                .filter(service -> Finalizers.has(service, FINALIZER) && needsCleanup(service))
                 .ifPresent(this::release);
         return Result.done();
     }
@@ -57,7 +57,7 @@ public final class LoadBalancerCleanupController extends KeyedController {
                 && service.getMetadata().getNamespace().equals(labels.get("svccontroller.k3s.cattle.io/svcnamespace"));
     }
 
-    private static boolean isOver(Service service) {
+    private static boolean needsCleanup(Service service) {
         boolean isOurs = service.getSpec().getLoadBalancerClass() == null;
         boolean isWanted = "LoadBalancer".equals(service.getSpec().getType());
         return isOurs && (service.getMetadata().getDeletionTimestamp() != null || !isWanted);

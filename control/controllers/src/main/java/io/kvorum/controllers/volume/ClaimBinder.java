@@ -227,9 +227,9 @@ public final class ClaimBinder extends KeyedController {
             return Result.again(SOON);
         }
         String name = volume.getMetadata().getName();
-        boolean isSaid = name.equals(claim.getSpec().getVolumeName())
+        boolean isRecorded = name.equals(claim.getSpec().getVolumeName())
                 && VolumeAnnotations.of(claim, VolumeAnnotations.BIND_COMPLETED).isPresent();
-        if (!isSaid) {
+        if (!isRecorded) {
             api.change(claim, live -> named(live, held.get()));
         }
         if (claim.getStatus() == null || !"Bound".equals(claim.getStatus().getPhase())) {

@@ -82,7 +82,7 @@ public final class VolumePhases extends KeyedController {
         if (claim.isEmpty()) {
             if (mustRetain(volume) && !deleted.contains(holder.getUid())) {
                 retain(volume);
-            } else if (!isSaid(volume, "Failed")) {
+            } else if (!hasPhase(volume, "Failed")) {
                 release(volume);
             }
         } else if (volume.getMetadata().getName().equals(claim.get().getSpec().getVolumeName())) {
@@ -110,7 +110,7 @@ public final class VolumePhases extends KeyedController {
     }
 
     private static boolean isUnbound(PersistentVolume volume) {
-        return Stream.of("Bound", "Released", "Failed").noneMatch(phase -> isSaid(volume, phase));
+        return Stream.of("Bound", "Released", "Failed").noneMatch(phase -> hasPhase(volume, phase));
     }
 
     /** Changes the reclaim policy, which every provisioner and release honours. The change causes the next reconciliation. */
@@ -188,13 +188,13 @@ public final class VolumePhases extends KeyedController {
         }
     }
 
-    private static boolean isSaid(PersistentVolume volume, String phase) {
+    private static boolean hasPhase(PersistentVolume volume, String phase) {
         return volume.getStatus() != null && phase.equals(volume.getStatus().getPhase());
     }
 
     /** Sets the volume's phase and message; returns false if the status already has them. */
     private boolean say(PersistentVolume volume, String phase, String message) {
-        if (isSaid(volume, phase)) {
+        if (hasPhase(volume, phase)) {
             return false;
         }
         context.api()

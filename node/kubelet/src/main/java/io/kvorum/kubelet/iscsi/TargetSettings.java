@@ -24,10 +24,11 @@ record TargetSettings(List<Path> directories) {
     /**
      * Updates the record of a target that iscsiadm knows.
      *
-     * @param through the open-iscsi interface
+     * @param iscsiInterface the open-iscsi interface
      */
-    void change(String iqn, Portal portal, String through, SortedMap<String, String> settings) throws IOException {
-        List<Path> files = files(iqn, portal, through);
+    void change(String iqn, Portal portal, String iscsiInterface, SortedMap<String, String> settings)
+            throws IOException {
+        List<Path> files = files(iqn, portal, iscsiInterface);
         if (files.isEmpty()) {
             throw new IscsiFailed("the open-iscsi record of target %s was not found in %s".formatted(iqn, directories));
         }
@@ -49,14 +50,14 @@ record TargetSettings(List<Path> directories) {
     }
 
     /** One file named after the portal or, if its portal group is known, a directory with one file per interface. */
-    private List<Path> files(String iqn, Portal portal, String through) throws IOException {
+    private List<Path> files(String iqn, Portal portal, String iscsiInterface) throws IOException {
         String name = "%s,%d".formatted(portal.address(), portal.port());
         List<Path> files = new ArrayList<>();
         for (Path directory : directories) {
             if (Files.isDirectory(directory.resolve(iqn))) {
                 try (Stream<Path> found = Files.list(directory.resolve(iqn))) {
                     found.filter(file -> (file.getFileName() + ",").startsWith(name + ","))
-                            .map(file -> Files.isDirectory(file) ? file.resolve(through) : file)
+                            .map(file -> Files.isDirectory(file) ? file.resolve(iscsiInterface) : file)
                             .filter(Files::isRegularFile)
                             .forEach(files::add);
                 }

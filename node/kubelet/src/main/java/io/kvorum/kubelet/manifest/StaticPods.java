@@ -48,7 +48,7 @@ public final class StaticPods implements PodStatusSink {
     private final Map<String, Pod> pods = new ConcurrentHashMap<>();
 
     private Map<Path, Pod> manifests = Map.of();
-    private String complaint = "";
+    private String lastWarning = "";
 
     /** {@code sink} receives the statuses of mirror pods and of all pods that are not static. */
     public StaticPods(
@@ -112,7 +112,7 @@ public final class StaticPods implements PodStatusSink {
         } catch (NoSuchFileException removed) {
             return true;
         } catch (IOException | UncheckedIOException failure) {
-            complain(path, failure);
+            warn(path, failure);
             manifests.forEach((file, pod) -> {
                 if (file.startsWith(path)) {
                     found.put(file, pod);
@@ -143,16 +143,16 @@ public final class StaticPods implements PodStatusSink {
             Pod written = api.client().getKubernetesSerialization().unmarshal(text, Pod.class);
             return Optional.of(StaticPod.of(written, file.getFileName().toString(), text, nodeName, clock.instant()));
         } catch (CharacterCodingException | RuntimeException failure) {
-            complain(file, failure);
+            warn(file, failure);
             return Optional.empty();
         }
     }
 
     /** Logs each problem once, not at every scan. */
-    private void complain(Path file, Exception why) {
+    private void warn(Path file, Exception why) {
         String text = file + ": " + why.getMessage();
-        if (!text.equals(complaint)) {
-            complaint = text;
+        if (!text.equals(lastWarning)) {
+            lastWarning = text;
             LOG.atWarn()
                     .addKeyValue("file", file)
                     .addKeyValue("why", why.getMessage())

@@ -41,7 +41,7 @@ public final class RegistriesFile {
     private static final Set<String> NO = Set.of("", "false", "no", "off", "n", "0");
 
     private final Path file;
-    private final List<String> complaints = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private final SortedMap<String, List<URI>> mirrors = new TreeMap<>();
     private final SortedMap<String, Access> access = new TreeMap<>();
     private final SortedMap<String, RewriteRules> rewrites = new TreeMap<>();
@@ -51,7 +51,7 @@ public final class RegistriesFile {
     }
 
     /** The parsed file, and a message with file and line for each ignored entry. */
-    public record Reading(Registries registries, List<String> complaints) {}
+    public record Reading(Registries registries, List<String> warnings) {}
 
     /** Uses {@link Registries#NONE} if the file does not exist. */
     public static Reading read(Path file) {
@@ -61,19 +61,19 @@ public final class RegistriesFile {
     private Reading read() {
         try {
             if (Files.size(file) > LIMIT_BYTES) {
-                complaints.add("is ignored: it is larger than %d bytes".formatted(LIMIT_BYTES));
+                warnings.add("is ignored: it is larger than %d bytes".formatted(LIMIT_BYTES));
             } else {
                 document(Files.readString(file));
             }
         } catch (NoSuchFileException none) {
             return new Reading(Registries.NONE, List.of());
         } catch (IOException e) {
-            complaints.add("is ignored: it cannot be read: " + e.getMessage());
+            warnings.add("is ignored: it cannot be read: " + e.getMessage());
         } catch (YamlEngineException | NumberFormatException e) {
             String reason = String.valueOf(e.getMessage()).strip().replaceAll("\\s+", " ");
-            complaints.add("is ignored: it is not valid YAML: " + reason);
+            warnings.add("is ignored: it is not valid YAML: " + reason);
         }
-        List<String> told = complaints.stream().map(each -> file + " " + each).toList();
+        List<String> told = warnings.stream().map(each -> file + " " + each).toList();
         return new Reading(new Registries(mirrors, access, rewrites), told);
     }
 
@@ -84,18 +84,18 @@ public final class RegistriesFile {
                 switch (section.name()) {
                     case "mirrors" -> named(section, false).forEach(this::mirror);
                     case "configs" -> named(section, true).forEach(this::config);
-                    default -> complain(section, "is unknown and is ignored");
+                    default -> warn(section, "is unknown and is ignored");
                 }
             }
         });
     }
 
     private List<YamlField> fields(YamlField parent) {
-        return parent.fields(complaints::add);
+        return parent.fields(warnings::add);
     }
 
-    private void complain(YamlField where, String what) {
-        complaints.add(where.complaint(what));
+    private void warn(YamlField where, String what) {
+        warnings.add(where.warning(what));
     }
 
     /**
@@ -111,7 +111,7 @@ public final class RegistriesFile {
                     .matches()) {
                 good.add(each);
             } else {
-                complain(
+                warn(
                         each,
                         "is ignored: a registry must be a host with an optional port, such as \"%s\", or \"*\""
                                 .formatted(hostIn(each.name()).orElse("registry.local:5000")));
@@ -134,7 +134,7 @@ public final class RegistriesFile {
                 case "endpoint" ->
                     field.texts().forEach(text -> endpoint(field, text).ifPresent(endpoints::add));
                 case "rewrite" -> rules = fields(field);
-                default -> complain(field, "is unknown and is ignored");
+                default -> warn(field, "is unknown and is ignored");
             }
         }
         Optional<MirrorRewrite> prefix = MirrorRewrite.of(rules);
@@ -154,7 +154,7 @@ public final class RegistriesFile {
             return new RewriteRules.Rule(com.google.re2j.Pattern.compile(rule.name()), rule.text());
         } catch (PatternSyntaxException invalid) {
             throw new OperatorError(
-                    file + " " + rule.complaint("is not a valid regular expression: " + invalid.getDescription()),
+                    file + " " + rule.warning("is not a valid regular expression: " + invalid.getDescription()),
                     invalid);
         }
     }
@@ -170,9 +170,7 @@ public final class RegistriesFile {
         } catch (URISyntaxException malformed) {
             // Reported below.
         }
-        complain(
-                field,
-                "\"%s\" is ignored: an endpoint must be a URL such as https://registry.local:5000".formatted(text));
+        warn(field, "\"%s\" is ignored: an endpoint must be a URL such as https://registry.local:5000".formatted(text));
         return Optional.empty();
     }
 
@@ -183,7 +181,7 @@ public final class RegistriesFile {
             switch (field.name()) {
                 case "auth" -> credentials = credentials(field);
                 case "tls" -> tls = tls(field);
-                default -> complain(field, "is unknown and is ignored");
+                default -> warn(field, "is unknown and is ignored");
             }
         }
         access.put(
@@ -196,7 +194,7 @@ public final class RegistriesFile {
         for (YamlField field : fields(auth)) {
             switch (field.name()) {
                 case "username", "password", "auth", "identity_token" -> words.put(field.name(), field.text());
-                default -> complain(field, "is unknown and is ignored");
+                default -> warn(field, "is unknown and is ignored");
             }
         }
         return words.values().stream().allMatch(String::isEmpty)
@@ -223,11 +221,11 @@ public final class RegistriesFile {
                 case "cert_file" -> certificate = path(field);
                 case "key_file" -> key = path(field);
                 case "insecure_skip_verify" -> skipsVerification = flag(field);
-                default -> complain(field, "is unknown and is ignored");
+                default -> warn(field, "is unknown and is ignored");
             }
         }
         if (certificate.isPresent() != key.isPresent()) {
-            complain(tls, "has only one of cert_file and key_file, which is ignored; set both");
+            warn(tls, "has only one of cert_file and key_file, which is ignored; set both");
         }
         Optional<Path> keyFile = key;
         return new Tls(
@@ -240,7 +238,7 @@ public final class RegistriesFile {
         try {
             return Optional.of(field.text()).filter(text -> !text.isEmpty()).map(Path::of);
         } catch (InvalidPathException malformed) {
-            complain(field, "is ignored: it is not a valid path");
+            warn(field, "is ignored: it is not a valid path");
             return Optional.empty();
         }
     }
@@ -248,7 +246,7 @@ public final class RegistriesFile {
     private boolean flag(YamlField field) {
         String text = field.text().strip().toLowerCase(Locale.ROOT);
         if (!YES.contains(text) && !NO.contains(text)) {
-            complain(field, "must be true or false, not \"%s\"; using false".formatted(field.text()));
+            warn(field, "must be true or false, not \"%s\"; using false".formatted(field.text()));
         }
         return YES.contains(text);
     }

@@ -86,7 +86,7 @@ public final class RegistryHosts {
     /** Invalid entries are logged and ignored. A missing file is not an error. */
     public static RegistryHosts of(Path registriesFile) {
         RegistriesFile.Reading reading = RegistriesFile.read(registriesFile);
-        reading.complaints()
+        reading.warnings()
                 .forEach(each -> LOG.atWarn()
                         .addKeyValue("what", each)
                         .log("ignoring an invalid part of the registry configuration"));

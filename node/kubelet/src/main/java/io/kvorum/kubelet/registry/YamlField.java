@@ -45,26 +45,26 @@ record YamlField(String path, Node key, Node value) {
     }
 
     /** Formats a problem with the field's line and path. */
-    String complaint(String what) {
+    String warning(String what) {
         int line = key.getStartMark().map(mark -> mark.getLine() + 1).orElse(0);
         return "line %d: %s%s%s".formatted(line, path, path.isEmpty() ? "" : " ", what);
     }
 
     /** The child fields, those merged by {@code <<} first. A later field overrides an earlier one of the same name. */
-    List<YamlField> fields(Consumer<String> complaints) {
+    List<YamlField> fields(Consumer<String> warnings) {
         if (isNothing(value)) {
             return List.of();
         }
         if (!(value instanceof MappingNode)) {
-            complaints.accept(complaint("must be a mapping"));
+            warnings.accept(warning("must be a mapping"));
             return List.of();
         }
         List<YamlField> fields = new ArrayList<>();
-        collect(value, fields, complaints, 0);
+        collect(value, fields, warnings, 0);
         return fields;
     }
 
-    private void collect(Node node, List<YamlField> fields, Consumer<String> complaints, int depth) {
+    private void collect(Node node, List<YamlField> fields, Consumer<String> warnings, int depth) {
         if (!(node instanceof MappingNode mapping) || depth > DEEPEST_MERGE) {
             return;
         }
@@ -73,15 +73,13 @@ record YamlField(String path, Node key, Node value) {
         for (NodeTuple tuple : mapping.getValue()) {
             String name = textOf(tuple.getKeyNode());
             if (name.equals("<<")) {
-                items(tuple.getValueNode())
-                        .reversed()
-                        .forEach(source -> collect(source, fields, complaints, depth + 1));
+                items(tuple.getValueNode()).reversed().forEach(source -> collect(source, fields, warnings, depth + 1));
                 continue;
             }
             YamlField field =
                     new YamlField(path.isEmpty() ? name : path + "." + name, tuple.getKeyNode(), tuple.getValueNode());
             if (!names.add(name)) {
-                complaints.accept(field.complaint("appears twice; where the two differ, the later one applies"));
+                warnings.accept(field.warning("appears twice; where the two differ, the later one applies"));
             }
             own.add(field);
         }

@@ -46,7 +46,7 @@ final class EmptyDirs {
         switch (Optional.ofNullable(source.getMedium()).orElse("")) {
             case "" -> {
                 if (!Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)) {
-                    make(place, staging, mode, group);
+                    create(place, staging, mode, group);
                 }
             }
             case "Memory" -> {
@@ -80,7 +80,7 @@ final class EmptyDirs {
         if (named.matches()) {
             return named.group(1);
         }
-        List<String> asked = Stream.concat(
+        List<String> requested = Stream.concat(
                         pod.getSpec().getInitContainers().stream(), pod.getSpec().getContainers().stream())
                 .map(Container::getResources)
                 .filter(resources -> resources != null && resources.getLimits() != null)
@@ -88,7 +88,7 @@ final class EmptyDirs {
                 .filter(name -> name.startsWith(HugePages.RESOURCE))
                 .distinct()
                 .toList();
-        if (!medium.equals(HUGE_PAGES) || asked.size() != 1) {
+        if (!medium.equals(HUGE_PAGES) || requested.size() != 1) {
             throw new SetupFailed(
                     "FailedMount",
                     medium.equals(HUGE_PAGES)
@@ -96,14 +96,14 @@ final class EmptyDirs {
                                     + "size, as in HugePages-2Mi"
                             : "medium " + medium + " is not supported on this node");
         }
-        return asked.getFirst().substring(HugePages.RESOURCE.length());
+        return requested.getFirst().substring(HugePages.RESOURCE.length());
     }
 
     /**
      * Creates the volume's directory atomically with its owner and mode. A container may change both later, and the kubelet never resets
      * them.
      */
-    static void make(Path place, Path staging, int mode, Optional<Long> group) throws IOException {
+    static void create(Path place, Path staging, int mode, Optional<Long> group) throws IOException {
         Path fresh = staging.resolve("..empty");
         Directories.delete(fresh);
         Files.createDirectories(fresh);

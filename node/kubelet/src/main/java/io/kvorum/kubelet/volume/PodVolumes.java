@@ -326,7 +326,7 @@ public final class PodVolumes {
         Optional<Long> group = ClaimedVolumes.groupOf(fields.pod());
         boolean inMemory = volume.getConfigMap() == null && holdInMemory(place, stage, group);
         if (!Files.exists(place)) {
-            EmptyDirs.make(place, staging(fields.pod()), EmptyDirs.mode(group), group);
+            EmptyDirs.create(place, staging(fields.pod()), EmptyDirs.mode(group), group);
         }
         new AtomicWriter(
                         place,

@@ -33,7 +33,7 @@ class NodePressureEvictionTest {
     private final Counters evictions = new Counters();
     private Runnable images = () -> {};
 
-    private final NodePressureEviction relief = new NodePressureEviction(
+    private final NodePressureEviction eviction = new NodePressureEviction(
             new EvictionSettings(List.of(), Duration.ofMinutes(5), Duration.ofSeconds(20)),
             new NodePressureEviction.Parts(
                     () -> pressure,
@@ -74,7 +74,7 @@ class NodePressureEvictionTest {
         pods.set(1, ended(pods.get(1)));
         pressure = shortOf(EvictionSignal.MEMORY, Optional.empty());
 
-        relief.step(START);
+        eviction.step(START);
 
         assertThat(acts).isEmpty();
     }
@@ -84,7 +84,7 @@ class NodePressureEvictionTest {
         pod("a", 0, 64, 230);
         pressure = shortOf(EvictionSignal.MEMORY, Optional.empty());
 
-        relief.step(START);
+        eviction.step(START);
 
         assertThat(acts)
                 .containsExactly(
@@ -97,8 +97,8 @@ class NodePressureEvictionTest {
         pod("a", 0, 64, 230);
         pressure = shortOf(EvictionSignal.MEMORY, Optional.empty());
 
-        relief.step(START);
-        relief.step(START.plusSeconds(10));
+        eviction.step(START);
+        eviction.step(START.plusSeconds(10));
 
         assertThat(evictions.values()).containsEntry("memory.available", 1L).containsEntry("nodefs.available", 0L);
     }
@@ -107,7 +107,7 @@ class NodePressureEvictionTest {
     void aSoftThresholdGrantsAGracePeriod() {
         pod("a", 0, 64, 230);
         pressure = shortOf(EvictionSignal.MEMORY, Optional.of(Duration.ofMinutes(1)));
-        relief.step(START);
+        eviction.step(START);
         assertThat(acts).singleElement().asString().startsWith("a 20 ");
     }
 
@@ -117,12 +117,12 @@ class NodePressureEvictionTest {
         pod("b", 0, 0, 200);
         pressure = shortOf(EvictionSignal.MEMORY, Optional.empty());
 
-        relief.step(START);
-        relief.step(START.plusSeconds(10));
+        eviction.step(START);
+        eviction.step(START.plusSeconds(10));
         assertThat(acts).hasSize(1);
 
         pods.set(0, ended(pods.get(0)));
-        relief.step(START.plusSeconds(20));
+        eviction.step(START.plusSeconds(20));
         assertThat(acts).hasSize(2).last().asString().startsWith("b ");
     }
 
@@ -133,12 +133,12 @@ class NodePressureEvictionTest {
         Pressure full = pressure;
         images = () -> pressure = Pressure.NONE;
 
-        relief.step(START);
+        eviction.step(START);
         assertThat(acts).containsExactly("images");
 
         pressure = full;
         images = () -> {};
-        relief.step(START.plusSeconds(10));
+        eviction.step(START.plusSeconds(10));
         assertThat(acts).hasSize(3).last().asString().startsWith("a ");
     }
 
@@ -146,7 +146,7 @@ class NodePressureEvictionTest {
     void podThatUsesNoSpaceOnTheFullDiskIsNotEvicted() {
         pod("a", 0, 0, 0);
         pressure = shortOf(EvictionSignal.NODE_DISK, Optional.empty());
-        relief.step(START);
+        eviction.step(START);
         assertThat(acts).containsExactly("images");
     }
 

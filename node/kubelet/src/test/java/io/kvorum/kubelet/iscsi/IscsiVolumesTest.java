@@ -31,7 +31,7 @@ class IscsiVolumesTest {
     private static final String IQN = "iqn.2026-12.nas:orders";
     private static final String PROGRAM = """
         #!/bin/sh
-        echo "$*" >>FOLDER/said
+        echo "$*" >>FOLDER/output
         session=FOLDER/class/iscsi_session/session1
         case "$*" in
           "-m node"*"-o new")
@@ -113,8 +113,8 @@ class IscsiVolumesTest {
         return place;
     }
 
-    private String said() throws IOException {
-        return Files.readString(directory.resolve("said"));
+    private String calls() throws IOException {
+        return Files.readString(directory.resolve("output"));
     }
 
     @Test
@@ -124,10 +124,10 @@ class IscsiVolumesTest {
         mount(source().build(), "b");
 
         volumes.letGo(IQN, List.of(1));
-        assertThat(said()).doesNotContain("--logout");
+        assertThat(calls()).doesNotContain("--logout");
         isMounted = false;
         volumes.letGo(IQN, List.of(1));
-        assertThat(said()).endsWith("-m node -T %1$s --logout\n-m node -T %1$s -o delete\n".formatted(IQN));
+        assertThat(calls()).endsWith("-m node -T %1$s --logout\n-m node -T %1$s -o delete\n".formatted(IQN));
         assertThat(directory.resolve("records")).isEmptyDirectory();
     }
 
@@ -139,7 +139,7 @@ class IscsiVolumesTest {
 
         assertThatThrownBy(() -> volumes.letGo(IQN, List.of(1))).hasMessageContaining("still has files open on it");
 
-        assertThat(said()).doesNotContain("--logout");
+        assertThat(calls()).doesNotContain("--logout");
     }
 
     /** Another node may mount it as soon as this one has released it. */
@@ -154,7 +154,7 @@ class IscsiVolumesTest {
 
         isHeld = false;
         volumes.letGo(IQN, List.of(1));
-        assertThat(said()).doesNotContain("--logout");
+        assertThat(calls()).doesNotContain("--logout");
     }
 
     @Test
@@ -165,7 +165,7 @@ class IscsiVolumesTest {
 
         volumes.letGo("iqn.2026-12.nas:tills", List.of(1));
 
-        assertThat(said()).doesNotContain("--logout");
+        assertThat(calls()).doesNotContain("--logout");
     }
 
     /** Without a name, iscsiadm closes the sessions of all targets. */
@@ -177,7 +177,7 @@ class IscsiVolumesTest {
 
         volumes.letGo(IQN, List.of(1));
 
-        assertThat(said().lines().filter(line -> line.endsWith("--logout")))
+        assertThat(calls().lines().filter(line -> line.endsWith("--logout")))
                 .containsExactly("-m node -T %s --logout".formatted(IQN));
     }
 
@@ -189,7 +189,7 @@ class IscsiVolumesTest {
         isMounted = false;
         volumes.letGo(IQN, List.of(1));
 
-        assertThat(said()).doesNotContain("--logout");
+        assertThat(calls()).doesNotContain("--logout");
     }
 
     /** Without multipathd the kernel treats two paths as two disks. */
@@ -233,7 +233,7 @@ class IscsiVolumesTest {
         assertThat(mounts.isMounted(mount(source().withIqn(other).build(), "b")))
                 .isTrue();
         volumes.letGo(IQN, List.of(1));
-        assertThat(said()).doesNotContain("--logout");
+        assertThat(calls()).doesNotContain("--logout");
 
         end.complete(null);
         assertThat(mounts.isMounted(checked.get(1, TimeUnit.MINUTES))).isTrue();
@@ -248,7 +248,7 @@ class IscsiVolumesTest {
                         .build(),
                 "a");
 
-        assertThat(said())
+        assertThat(calls())
                 .contains("-n iface.initiatorname -v iqn.2026-12.node:till\n")
                 .doesNotContain("node.session.auth", "sesame");
         Path settings = directory.resolve("nodes/%s/192.0.2.7,3260".formatted(IQN));
@@ -265,7 +265,7 @@ class IscsiVolumesTest {
     void theLoginUsesTheNamedInterface() throws IOException {
         mount(source().withIscsiInterface("storage0").build(), "a");
 
-        assertThat(said()).contains("-I storage0 --login");
+        assertThat(calls()).contains("-I storage0 --login");
     }
 
     @Test
@@ -278,7 +278,7 @@ class IscsiVolumesTest {
                         .build(),
                 "a");
 
-        assertThat(said()).contains("-p [fd00::7]:3260 ", "-p [fd00::8]:3260 ", "-p [::9]:3261 ");
+        assertThat(calls()).contains("-p [fd00::7]:3260 ", "-p [fd00::8]:3260 ", "-p [::9]:3261 ");
         assertThat(directory.resolve("nodes/%s/::9,3261".formatted(IQN)))
                 .content()
                 .contains("= CHAP");
@@ -292,14 +292,14 @@ class IscsiVolumesTest {
                         .build(),
                 "a");
 
-        assertThat(said()).contains("-p 192.0.2.66:3260 ", "-p 192.0.2.7:3261 ");
+        assertThat(calls()).contains("-p 192.0.2.66:3260 ", "-p 192.0.2.7:3261 ");
         isMounted = false;
         volumes.letGo(IQN, List.of(1));
         assertThatThrownBy(() -> mount(source().withTargetPortal("192.0.2.66").build(), "b"))
                 .isInstanceOf(SetupFailed.class)
                 .hasMessageContaining("failed to log in to target " + IQN + " at 192.0.2.66:3260: no route");
         volumes.letGo(IQN, List.of(1));
-        assertThat(said()).as("what open-iscsi noted of the target").endsWith("-o delete\n");
+        assertThat(calls()).as("what open-iscsi noted of the target").endsWith("-o delete\n");
     }
 
     @Test

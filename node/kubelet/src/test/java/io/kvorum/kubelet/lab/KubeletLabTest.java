@@ -105,17 +105,17 @@ class KubeletLabTest {
     void aCommandRunsInAContainer() throws Exception {
         create("exec", "sleep 3600");
         awaitReady("exec");
-        Said said = new Said();
+        Messages messages = new Messages();
 
         kubelet.newWebSocketBuilder()
                 .subprotocols("v4.channel.k8s.io")
                 .buildAsync(
                         URI.create("wss://" + LabHost.ADDRESS
                                 + ":10250/exec/default/exec/main?command=echo&command=inside&output=1&error=1"),
-                        said)
+                        messages)
                 .get(10, TimeUnit.SECONDS);
 
-        assertThat(said.standardOutput.get(10, TimeUnit.SECONDS)).isEqualTo("inside\n");
+        assertThat(messages.standardOutput.get(10, TimeUnit.SECONDS)).isEqualTo("inside\n");
     }
 
     @Test
@@ -520,7 +520,7 @@ class KubeletLabTest {
     }
 
     /** Collects the standard output of an exec. */
-    private static final class Said implements WebSocket.Listener {
+    private static final class Messages implements WebSocket.Listener {
         final CompletableFuture<String> standardOutput = new CompletableFuture<>();
 
         @Override

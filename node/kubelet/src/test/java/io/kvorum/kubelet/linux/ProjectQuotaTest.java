@@ -49,8 +49,8 @@ class ProjectQuotaTest {
                 : List.of("mkfs.xfs", "-q", image.toString());
         assumeTrue(run(make.toArray(String[]::new)).isEmpty(), make.getFirst() + " is missing or fails");
         Path place = Files.createDirectory(directory.resolve("disk"));
-        String said = run("mount", "-o", "loop,prjquota", image.toString(), place.toString());
-        assumeTrue(said.isEmpty(), "this kernel mounts no disk with project quotas: " + said);
+        String output = run("mount", "-o", "loop,prjquota", image.toString(), place.toString());
+        assumeTrue(output.isEmpty(), "this kernel mounts no disk with project quotas: " + output);
         disk = place;
     }
 
@@ -61,9 +61,9 @@ class ProjectQuotaTest {
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        return process.exitValue() == 0 ? "" : said.strip() + " exit " + process.exitValue();
+        return process.exitValue() == 0 ? "" : output.strip() + " exit " + process.exitValue();
     }
 
     /** Writes as a container does, because ext4 exempts processes with CAP_SYS_RESOURCE from quotas. */

@@ -30,7 +30,7 @@ class RegistriesFileTest {
                 """);
         assertThat(read.registries().mirrors())
                 .containsEntry("docker.io", List.of(URI.create("http://192.0.2.10:5000")));
-        assertThat(read.complaints())
+        assertThat(read.warnings())
                 .containsExactly(directory.resolve("registries.yaml")
                         + " line 3: mirrors.docker.io.endpoint \"not a url\" is ignored: an endpoint must be a URL such as"
                         + " https://registry.local:5000");
@@ -52,7 +52,7 @@ class RegistriesFileTest {
 
         assertThat(read.registries().mirrors().get("docker.io"))
                 .containsExactly(URI.create("https://a:5000/v2/hub/cache"), URI.create("http://b/api/v2/hub/cache"));
-        assertThat(read.complaints()).isEmpty();
+        assertThat(read.warnings()).isEmpty();
     }
 
     @ParameterizedTest
@@ -105,9 +105,9 @@ class RegistriesFileTest {
                   good.local: {auth: {username: a, password: b}}
                 """);
         assertThat(read.registries().names()).containsExactly("good.local");
-        assertThat(read.complaints()).hasSize(3);
-        assertThat(read.complaints().getFirst()).contains("line 2", "such as \"docker.io\"");
-        assertThat(read.complaints().getLast()).contains("line 4", "such as \"192.0.2.10:5001\"");
+        assertThat(read.warnings()).hasSize(3);
+        assertThat(read.warnings().getFirst()).contains("line 2", "such as \"docker.io\"");
+        assertThat(read.warnings().getLast()).contains("line 4", "such as \"192.0.2.10:5001\"");
     }
 
     /** K3s's documentation configures Docker Hub this way, and says that its wildcard example does not cover it. */
@@ -129,7 +129,7 @@ class RegistriesFileTest {
                       insecure_skip_verify: true
                 """);
 
-        assertThat(read.complaints()).isEmpty();
+        assertThat(read.warnings()).isEmpty();
         assertThat(read.registries().accessTo("index.docker.io").orElseThrow().credentials())
                 .hasValueSatisfying(each -> assertThat(each.user()).isEqualTo("shop"));
         assertThat(read.registries().accessTo("quay.io").orElseThrow().skipsVerification())
@@ -147,7 +147,7 @@ class RegistriesFileTest {
                   quay.io: {endpoint: ["http://192.0.2.10:5000"]}
                 """);
         assertThat(read.registries().names()).containsExactly("docker.io", "quay.io");
-        assertThat(read.complaints()).singleElement().asString().contains("line 3: mirrors appears twice");
+        assertThat(read.warnings()).singleElement().asString().contains("line 3: mirrors appears twice");
     }
 
     @ParameterizedTest
@@ -155,7 +155,7 @@ class RegistriesFileTest {
     void commonSpellingsOfTrueAreAccepted(String word) throws IOException {
         RegistriesFile.Reading read = read("configs: {a: {tls: {insecure_skip_verify: " + word + "}}}");
         assertThat(read.registries().access().get("a").skipsVerification()).isTrue();
-        assertThat(read.complaints()).isEmpty();
+        assertThat(read.warnings()).isEmpty();
     }
 
     @ParameterizedTest
@@ -172,7 +172,7 @@ class RegistriesFileTest {
                 "just text",
             })
     void invalidEntriesAreAllReportedWithoutFailing(String yaml) throws IOException {
-        assertThat(read(yaml).complaints())
+        assertThat(read(yaml).warnings())
                 .singleElement()
                 .asString()
                 .startsWith(directory.resolve("registries.yaml") + " ")

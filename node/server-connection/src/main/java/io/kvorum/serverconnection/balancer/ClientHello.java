@@ -29,15 +29,15 @@ final class ClientHello {
         }
         count = fill(in, bytes, count, RECORD_HEAD);
         count = fill(in, bytes, count, recordEnd(bytes, 0));
-        int said = count - RECORD_HEAD;
-        int wanted = said < MESSAGE_HEAD
-                ? said
+        int message = count - RECORD_HEAD;
+        int wanted = message < MESSAGE_HEAD
+                ? message
                 : MESSAGE_HEAD + number(bytes, RECORD_HEAD + 1, 3); // type, then three bytes of length
-        while (said < wanted && count + RECORD_HEAD <= MAX_BYTES) { // a ClientHello may span several records
+        while (message < wanted && count + RECORD_HEAD <= MAX_BYTES) { // a ClientHello may span several records
             int start = count;
             count = fill(in, bytes, count, start + RECORD_HEAD);
             count = fill(in, bytes, count, recordEnd(bytes, start));
-            said += count - start - RECORD_HEAD;
+            message += count - start - RECORD_HEAD;
         }
         return Arrays.copyOf(bytes, count);
     }

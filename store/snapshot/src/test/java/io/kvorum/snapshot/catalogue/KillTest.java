@@ -26,8 +26,8 @@ class KillTest {
         var catalogue = new SnapshotCatalogue(directory);
         for (int round = 0; round < ROUNDS; round++) {
             Process child = child(directory, round);
-            try (var said = child.inputReader()) {
-                assertThat(said.readLine()).isEqualTo("saving");
+            try (var output = child.inputReader()) {
+                assertThat(output.readLine()).isEqualTo("saving");
                 child.waitFor(random.nextInt(400), TimeUnit.MILLISECONDS);
             } finally {
                 child.destroyForcibly().waitFor();

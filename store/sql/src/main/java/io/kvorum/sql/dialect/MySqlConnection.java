@@ -80,7 +80,7 @@ final class MySqlConnection implements InvocationHandler {
     private static SQLException translated(R2dbcException failure) {
         R2dbcException first = failure;
         for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
-            first = cause instanceof R2dbcException said ? said : first;
+            first = cause instanceof R2dbcException reported ? reported : first;
         }
         int number = first.getErrorCode();
         boolean isFromServer = number > 0 && number != DRIVERS_OWN;

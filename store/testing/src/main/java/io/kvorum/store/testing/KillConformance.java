@@ -67,8 +67,8 @@ public abstract class KillConformance {
     }
 
     private void writeAndKill(int afterBytes) throws IOException, InterruptedException {
-        Path said = directory.resolve("said");
-        Files.deleteIfExists(said);
+        Path output = directory.resolve("output");
+        Files.deleteIfExists(output);
         Process child = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "--enable-native-access=ALL-UNNAMED",
@@ -79,12 +79,12 @@ public abstract class KillConformance {
                         System.getProperty("java.class.path"),
                         program().getName(),
                         directory.toString())
-                .redirectOutput(said.toFile())
+                .redirectOutput(output.toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try {
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-            while (Files.size(said) < afterBytes) {
+            while (Files.size(output) < afterBytes) {
                 assertThat(System.nanoTime()).isLessThan(deadline);
                 assertThat(child.isAlive()).isTrue();
                 LockSupport.parkNanos(1_000_000);
@@ -97,7 +97,7 @@ public abstract class KillConformance {
 
     /** Ignores a last line that the kill truncated. */
     private List<String> acknowledged() throws IOException {
-        String text = Files.readString(directory.resolve("said"));
+        String text = Files.readString(directory.resolve("output"));
         return text.substring(0, text.lastIndexOf('\n')).lines().toList();
     }
 

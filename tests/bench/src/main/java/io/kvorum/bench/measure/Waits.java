@@ -12,7 +12,7 @@ public final class Waits {
     private Waits() {}
 
     /** @throws IllegalStateException with the given message at the deadline */
-    public static <T> T until(Duration limit, Supplier<String> complaint, Supplier<Optional<T>> question) {
+    public static <T> T until(Duration limit, Supplier<String> error, Supplier<Optional<T>> question) {
         long end = System.nanoTime() + limit.toNanos();
         while (System.nanoTime() < end) {
             Optional<T> answer = question.get();
@@ -21,7 +21,7 @@ public final class Waits {
             }
             pause(PAUSE);
         }
-        throw new IllegalStateException(complaint.get() + " after " + limit.toSeconds() + " s");
+        throw new IllegalStateException(error.get() + " after " + limit.toSeconds() + " s");
     }
 
     public static void pause(Duration length) {

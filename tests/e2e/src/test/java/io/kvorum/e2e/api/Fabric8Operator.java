@@ -19,7 +19,7 @@ import java.util.concurrent.Executors;
 final class Fabric8Operator implements SampleOperator {
     private final NonNamespaceOperation<
                     GenericKubernetesResource, GenericKubernetesResourceList, Resource<GenericKubernetesResource>>
-            doors;
+            widgets;
     private final KubernetesClient client;
     private final String identity;
     private final ExecutorService worker =
@@ -31,10 +31,10 @@ final class Fabric8Operator implements SampleOperator {
     Fabric8Operator(KubernetesClient client, String identity) {
         this.client = client;
         this.identity = identity;
-        this.doors = client.genericKubernetesResources(new ResourceDefinitionContext.Builder()
+        this.widgets = client.genericKubernetesResources(new ResourceDefinitionContext.Builder()
                         .withGroup(GROUP)
                         .withVersion(VERSION)
-                        .withKind("Door")
+                        .withKind("Widget")
                         .withPlural(PLURAL)
                         .withNamespaced(true)
                         .build())
@@ -55,35 +55,35 @@ final class Fabric8Operator implements SampleOperator {
 
     private void lead() {
         leads = true;
-        doors.inform(new ResourceEventHandler<>() {
+        widgets.inform(new ResourceEventHandler<>() {
             @Override
-            public void onAdd(GenericKubernetesResource door) {
-                worker.execute(() -> keep(door));
+            public void onAdd(GenericKubernetesResource widget) {
+                worker.execute(() -> keep(widget));
             }
 
             @Override
-            public void onUpdate(GenericKubernetesResource before, GenericKubernetesResource door) {
-                worker.execute(() -> keep(door));
+            public void onUpdate(GenericKubernetesResource before, GenericKubernetesResource widget) {
+                worker.execute(() -> keep(widget));
             }
 
             @Override
-            public void onDelete(GenericKubernetesResource door, boolean isUnknown) {
+            public void onDelete(GenericKubernetesResource widget, boolean isUnknown) {
                 // The finalizer was already removed.
             }
         });
     }
 
-    private void keep(GenericKubernetesResource door) {
+    private void keep(GenericKubernetesResource widget) {
         Resource<GenericKubernetesResource> there =
-                doors.withName(door.getMetadata().getName());
-        if (door.isMarkedForDeletion()) {
-            if (door.hasFinalizer(FINALIZER)) {
+                widgets.withName(widget.getMetadata().getName());
+        if (widget.isMarkedForDeletion()) {
+            if (widget.hasFinalizer(FINALIZER)) {
                 there.edit(each -> {
                     each.removeFinalizer(FINALIZER);
                     return each;
                 });
             }
-        } else if (door.addFinalizer(FINALIZER)) {
+        } else if (widget.addFinalizer(FINALIZER)) {
             there.edit(each -> {
                 each.addFinalizer(FINALIZER);
                 return each;

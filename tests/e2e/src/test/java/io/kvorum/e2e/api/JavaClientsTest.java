@@ -224,11 +224,11 @@ class JavaClientsTest {
         server.apply("""
                 apiVersion: apiextensions.k8s.io/v1
                 kind: CustomResourceDefinition
-                metadata: {name: doors.example.com}
+                metadata: {name: widgets.example.com}
                 spec:
                   group: example.com
                   scope: Namespaced
-                  names: {plural: doors, kind: Door}
+                  names: {plural: widgets, kind: Widget}
                   versions:
                     - name: v1
                       served: true
@@ -239,7 +239,7 @@ class JavaClientsTest {
                           type: object
                           properties: {status: {type: object, properties: {keeper: {type: string}}}}
                 """);
-        server.kubectl("wait", "--for=condition=Established", "crd/doors.example.com", "--timeout=30s");
+        server.kubectl("wait", "--for=condition=Established", "crd/widgets.example.com", "--timeout=30s");
         SampleOperator first = keepers.apply("first");
         Await.until("the first operator leads", SOON, first::leads);
         try (SampleOperator second = keepers.apply("second")) {
@@ -248,15 +248,15 @@ class JavaClientsTest {
                 assertThat(second.leads()).isFalse();
             }
             assertThat(keeper("back")).isEqualTo("second");
-            assertThat(server.kubectl("delete", "doors", "--all", "--timeout=30s"))
+            assertThat(server.kubectl("delete", "widgets", "--all", "--timeout=30s"))
                     .contains("\"front\" deleted", "\"back\" deleted");
         }
     }
 
-    /** Creates a Door and returns the operator that handles it. */
-    private static String keeper(String door) {
-        server.apply("{apiVersion: example.com/v1, kind: Door, metadata: {name: %s}}".formatted(door));
-        server.kubectl("wait", "--for=jsonpath={.status.keeper}", "door/" + door, "--timeout=60s");
-        return server.kubectl("get", "door", door, "-o", "jsonpath={.status.keeper}");
+    /** Creates a Widget and returns the operator that handles it. */
+    private static String keeper(String widget) {
+        server.apply("{apiVersion: example.com/v1, kind: Widget, metadata: {name: %s}}".formatted(widget));
+        server.kubectl("wait", "--for=jsonpath={.status.keeper}", "widget/" + widget, "--timeout=60s");
+        return server.kubectl("get", "widget", widget, "-o", "jsonpath={.status.keeper}");
     }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.Executors;
 
 /** The sample operator, implemented with the official Java client. */
 final class OfficialClientOperator implements SampleOperator {
-    private final DynamicKubernetesApi doors;
+    private final DynamicKubernetesApi widgets;
     private final String identity;
     private final SharedInformerFactory informers;
     private final LeaderElector elector;
@@ -28,7 +28,7 @@ final class OfficialClientOperator implements SampleOperator {
     /** @param client without a limit for reading, since it watches */
     OfficialClientOperator(ApiClient client, String identity) {
         this.identity = identity;
-        this.doors = new DynamicKubernetesApi(GROUP, VERSION, PLURAL, client);
+        this.widgets = new DynamicKubernetesApi(GROUP, VERSION, PLURAL, client);
         this.informers = new SharedInformerFactory(client);
         this.elector = new LeaderElector(new LeaderElectionConfig(
                 new LeaseLock(NAMESPACE, LEASE + "-official", identity, client),
@@ -41,28 +41,28 @@ final class OfficialClientOperator implements SampleOperator {
     private void lead() {
         leads = true;
         informers
-                .sharedIndexInformerFor(doors, DynamicKubernetesObject.class, 0, NAMESPACE)
+                .sharedIndexInformerFor(widgets, DynamicKubernetesObject.class, 0, NAMESPACE)
                 .addEventHandler(new ResourceEventHandler<>() {
                     @Override
-                    public void onAdd(DynamicKubernetesObject door) {
-                        worker.execute(() -> keep(door));
+                    public void onAdd(DynamicKubernetesObject widget) {
+                        worker.execute(() -> keep(widget));
                     }
 
                     @Override
-                    public void onUpdate(DynamicKubernetesObject before, DynamicKubernetesObject door) {
-                        worker.execute(() -> keep(door));
+                    public void onUpdate(DynamicKubernetesObject before, DynamicKubernetesObject widget) {
+                        worker.execute(() -> keep(widget));
                     }
 
                     @Override
-                    public void onDelete(DynamicKubernetesObject door, boolean isUnknown) {
+                    public void onDelete(DynamicKubernetesObject widget, boolean isUnknown) {
                         // The finalizer was already removed.
                     }
                 });
         informers.startAllRegisteredInformers();
     }
 
-    private void keep(DynamicKubernetesObject door) {
-        V1ObjectMeta metadata = door.getMetadata();
+    private void keep(DynamicKubernetesObject widget) {
+        V1ObjectMeta metadata = widget.getMetadata();
         List<String> finalizers =
                 new ArrayList<>(metadata.getFinalizers() == null ? List.of() : metadata.getFinalizers());
         boolean isOver = metadata.getDeletionTimestamp() != null;
@@ -74,12 +74,12 @@ final class OfficialClientOperator implements SampleOperator {
         } else {
             finalizers.add(FINALIZER);
         }
-        door.setMetadata(metadata.finalizers(finalizers));
-        DynamicKubernetesObject changed = doors.update(door).getObject();
+        widget.setMetadata(metadata.finalizers(finalizers));
+        DynamicKubernetesObject changed = widgets.update(widget).getObject();
         if (changed != null && !isOver) {
             var status = new JsonObject();
             status.addProperty("keeper", identity);
-            doors.updateStatus(changed, _ -> status);
+            widgets.updateStatus(changed, _ -> status);
         }
     }
 

@@ -3,16 +3,16 @@ package io.kvorum.e2e.api;
 import java.time.Duration;
 
 /**
- * An operator for the sample custom resource Door, written as a client library's documentation shows. Records its identity in the status
+ * An operator for the sample custom resource Widget, written as a client library's documentation shows. Records its identity in the status
  * and holds a finalizer until it has handled the deletion. Uses leader election.
  */
 interface SampleOperator extends AutoCloseable {
     String GROUP = "example.com";
     String VERSION = "v1";
-    String PLURAL = "doors";
+    String PLURAL = "widgets";
     String NAMESPACE = "default";
     String FINALIZER = "example.com/keeper";
-    String LEASE = "door-keeper";
+    String LEASE = "widget-keeper";
 
     Duration LEASE_DURATION = Duration.ofSeconds(6);
     Duration RENEW_DEADLINE = Duration.ofSeconds(4);

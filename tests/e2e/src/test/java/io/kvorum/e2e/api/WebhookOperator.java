@@ -49,11 +49,11 @@ import javax.net.ssl.SSLContext;
 
 /**
  * A sample operator that registers webhooks behind a Service with its own CA, and serves them from this process. It labels ConfigMaps,
- * rejects those named {@code forbidden}, and converts Doors.
+ * rejects those named {@code forbidden}, and converts Widgets.
  */
 final class WebhookOperator implements AutoCloseable {
     private static final String NAMESPACE = "default";
-    private static final String NAME = "door-operator";
+    private static final String NAME = "widget-operator";
 
     /** Behaviour of the admission webhook. */
     enum Mood {
@@ -75,7 +75,7 @@ final class WebhookOperator implements AutoCloseable {
             throws IOException, GeneralSecurityException {
         this.client = client;
         this.json = client.getKubernetesSerialization();
-        this.authority = CertificateAuthority.openOrCreate(directory, "ca", "door-ca", InstantSource.system());
+        this.authority = CertificateAuthority.openOrCreate(directory, "ca", "widget-ca", InstantSource.system());
         this.server = HttpsServer.create(new InetSocketAddress(address, 0), 16);
         String name = NAME + "." + NAMESPACE + ".svc";
         SSLContext tls = SSLContext.getInstance("TLS");
@@ -155,7 +155,7 @@ final class WebhookOperator implements AutoCloseable {
                         .withName(NAME)
                         .endMetadata()
                         .withWebhooks(new MutatingWebhookBuilder()
-                                .withName("label.doors.example")
+                                .withName("label.widgets.example")
                                 .withAdmissionReviewVersions("v1")
                                 .withSideEffects("None")
                                 .withTimeoutSeconds(2)
@@ -169,7 +169,7 @@ final class WebhookOperator implements AutoCloseable {
                         .withName(NAME)
                         .endMetadata()
                         .withWebhooks(new ValidatingWebhookBuilder()
-                                .withName("names.doors.example")
+                                .withName("names.widgets.example")
                                 .withAdmissionReviewVersions("v1")
                                 .withSideEffects("None")
                                 .withTimeoutSeconds(2)
@@ -232,7 +232,7 @@ final class WebhookOperator implements AutoCloseable {
                 ((HasMetadata) request.getObject()).getMetadata().getLabels().containsKey("by");
         AdmissionResponse answer;
         if (!isLabelled) {
-            String patch = "[{\"op\":\"add\",\"path\":\"/metadata/labels\",\"value\":{\"by\":\"door-operator\"}}]";
+            String patch = "[{\"op\":\"add\",\"path\":\"/metadata/labels\",\"value\":{\"by\":\"widget-operator\"}}]";
             answer = response.withPatchType("JSONPatch")
                     .withPatch(Base64.getEncoder().encodeToString(patch.getBytes(StandardCharsets.UTF_8)))
                     .build();
@@ -240,32 +240,32 @@ final class WebhookOperator implements AutoCloseable {
             answer = response.withAllowed(false)
                     .withStatus(new StatusBuilder()
                             .withCode(403)
-                            .withMessage("that name is taken by a door")
+                            .withMessage("that name is taken by a widget")
                             .build())
                     .build();
         } else {
-            answer = response.withWarnings("doors are watched").build();
+            answer = response.withWarnings("widgets are watched").build();
         }
         return new AdmissionReviewBuilder().withResponse(answer).build();
     }
 
-    /** A Door of v1 has its {@code width} as a number, one of v1beta1 as text with a unit. */
+    /** A Widget of v1 has its {@code width} as a number, one of v1beta1 as text with a unit. */
     private void convert(HttpExchange exchange) throws IOException {
         try (exchange) {
             ConversionReview review = json.unmarshal(exchange.getRequestBody(), ConversionReview.class);
             String version = review.getRequest().getDesiredAPIVersion();
             List<Object> converted = new ArrayList<>();
             for (Object each : review.getRequest().getObjects()) {
-                GenericKubernetesResource door = json.convertValue(each, GenericKubernetesResource.class);
-                Object width = door.getAdditionalProperties().get("width");
-                door.getAdditionalProperties()
+                GenericKubernetesResource widget = json.convertValue(each, GenericKubernetesResource.class);
+                Object width = widget.getAdditionalProperties().get("width");
+                widget.getAdditionalProperties()
                         .put(
                                 "width",
                                 version.endsWith("v1")
                                         ? Integer.valueOf(String.valueOf(width).replace("cm", ""))
                                         : width + "cm");
-                door.setApiVersion(version);
-                converted.add(door);
+                widget.setApiVersion(version);
+                converted.add(widget);
             }
             answer(
                     exchange,

@@ -30,14 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class WebhooksTest {
     private static final Duration SOON = Duration.ofSeconds(30);
-    private static final String DOORS = """
+    private static final String WIDGETS = """
         apiVersion: apiextensions.k8s.io/v1
         kind: CustomResourceDefinition
-        metadata: {name: doors.example.com}
+        metadata: {name: widgets.example.com}
         spec:
           group: example.com
           scope: Namespaced
-          names: {plural: doors, kind: Door}
+          names: {plural: widgets, kind: Widget}
           versions:
             - name: v1
               served: true
@@ -95,26 +95,27 @@ class WebhooksTest {
         Shell.Outcome made = server.tryKubectl("create", "configmap", "hall");
 
         assertThat(made.expectSuccess()).contains("created");
-        assertThat(made.err()).contains("Warning: doors are watched");
-        assertThat(label("hall")).isEqualTo("door-operator");
+        assertThat(made.err()).contains("Warning: widgets are watched");
+        assertThat(label("hall")).isEqualTo("widget-operator");
         assertThat(server.tryKubectl("create", "configmap", "forbidden").err())
-                .contains("admission webhook \"names.doors.example\" denied the request: that name is taken by a door");
+                .contains(
+                        "admission webhook \"names.widgets.example\" denied the request: that name is taken by a widget");
     }
 
     @Test
     @Order(2)
     void customResourceIsReadAndWrittenInEitherVersion() {
-        operator.register(client.getKubernetesSerialization().unmarshal(DOORS, CustomResourceDefinition.class));
-        server.kubectl("wait", "--for=condition=Established", "crd/doors.example.com", "--timeout=30s");
-        String door = "{apiVersion: example.com/v1beta1, kind: Door, metadata: {name: front}, width: 90cm}";
+        operator.register(client.getKubernetesSerialization().unmarshal(WIDGETS, CustomResourceDefinition.class));
+        server.kubectl("wait", "--for=condition=Established", "crd/widgets.example.com", "--timeout=30s");
+        String widget = "{apiVersion: example.com/v1beta1, kind: Widget, metadata: {name: front}, width: 90cm}";
         Await.until(
-                "a door",
+                "a widget",
                 SOON,
-                () -> server.kubectlWith(door, "apply", "-f", "-").exitCode() == 0,
+                () -> server.kubectlWith(widget, "apply", "-f", "-").exitCode() == 0,
                 server::log);
-        assertThat(server.kubectl("get", "doors.v1.example.com", "front", "-o", "jsonpath={.width}"))
+        assertThat(server.kubectl("get", "widgets.v1.example.com", "front", "-o", "jsonpath={.width}"))
                 .isEqualTo("90");
-        assertThat(server.kubectl("get", "doors.v1beta1.example.com", "-o", "jsonpath={.items[*].width}"))
+        assertThat(server.kubectl("get", "widgets.v1beta1.example.com", "-o", "jsonpath={.items[*].width}"))
                 .isEqualTo("90cm");
     }
 
@@ -123,10 +124,10 @@ class WebhooksTest {
     void errorNamesTheWebhookThatTimesOutOrReturnsInvalidJson() {
         operator.feel(Mood.SILENT);
         assertThat(server.tryKubectl("create", "configmap", "silent").err())
-                .contains("failed calling webhook \"label.doors.example\"", "no response within 2 s");
+                .contains("failed calling webhook \"label.widgets.example\"", "no response within 2 s");
         operator.feel(Mood.CONFUSED);
         assertThat(server.tryKubectl("create", "configmap", "confused").err())
-                .contains("failed calling webhook \"label.doors.example\"", "is not JSON");
+                .contains("failed calling webhook \"label.widgets.example\"", "is not JSON");
         operator.feel(Mood.WELL);
         server.kubectl("create", "configmap", "well");
     }
@@ -137,15 +138,15 @@ class WebhooksTest {
         operator.close();
         for (String sort : new String[] {"mutating", "validating"}) {
             String error = server.tryKubectl("create", "configmap", "orphan").err();
-            assertThat(error).contains("kubectl delete " + sort + "webhookconfiguration door-operator");
-            server.kubectl("delete", sort + "webhookconfiguration", "door-operator");
+            assertThat(error).contains("kubectl delete " + sort + "webhookconfiguration widget-operator");
+            server.kubectl("delete", sort + "webhookconfiguration", "widget-operator");
         }
         Await.until(
                 "a write without webhooks",
                 SOON,
                 () -> server.tryKubectl("create", "configmap", "orphan").exitCode() == 0,
                 server::log);
-        assertThat(server.kubectl("get", "doors.v1.example.com", "front", "-o", "jsonpath={.width}"))
+        assertThat(server.kubectl("get", "widgets.v1.example.com", "front", "-o", "jsonpath={.width}"))
                 .isEqualTo("90");
     }
 }

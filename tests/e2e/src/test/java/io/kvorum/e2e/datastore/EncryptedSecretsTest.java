@@ -173,17 +173,17 @@ class EncryptedSecretsTest {
 
     /** Retries during an election; the command resumes where it stopped. */
     private static String change(String host, String act) {
-        String[] said = {""};
+        String[] output = {""};
         Await.until(
                 act,
                 SOON,
                 () -> {
                     Shell.Outcome outcome = cluster.command(host, "kvorum", "secrets-encrypt", act);
-                    said[0] = outcome.out();
+                    output[0] = outcome.out();
                     return outcome.exitCode() == 0;
                 },
                 () -> cluster.log(host));
-        return said[0];
+        return output[0];
     }
 
     private static Path manySecrets(int count) throws IOException {

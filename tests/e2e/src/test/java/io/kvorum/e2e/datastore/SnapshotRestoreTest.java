@@ -155,10 +155,10 @@ class SnapshotRestoreTest {
         String would = k3s("h1", "etcd-snapshot", "restore", "--dry-run", "--namespace", "shop", "on-demand")
                 .expectSuccess();
         assertThat(would).contains("configmaps/c0 would be created");
-        String said = k3s("h1", "etcd-snapshot", "restore", "--namespace", "shop", "on-demand")
+        String output = k3s("h1", "etcd-snapshot", "restore", "--namespace", "shop", "on-demand")
                 .expectSuccess();
 
-        assertThat(said).contains("namespaces/shop created", "deployments/web created");
+        assertThat(output).contains("namespaces/shop created", "deployments/web created");
         assertThat(cluster.kubectl("h2", "get", "secret", "s", "-n", "shop", "-o", "jsonpath={.data.p}"))
                 .isEqualTo("aGlkZGVu");
         Await.until(
@@ -179,10 +179,10 @@ class SnapshotRestoreTest {
         cluster.stop("h2");
 
         String wanted = SNAPSHOTS + "etcd-snapshot-" + LocalDate.now(ZoneId.systemDefault());
-        String said = k3s("h1", "server", "--cluster-reset", "--cluster-reset-restore-path=" + wanted)
+        String output = k3s("h1", "server", "--cluster-reset", "--cluster-reset-restore-path=" + wanted)
                 .expectSuccess();
 
-        assertThat(said).contains("resolves to etcd-snapshot-h1-").contains(RESET);
+        assertThat(output).contains("resolves to etcd-snapshot-h1-").contains(RESET);
         assertThat(k3s("h1", "server", "--cluster-reset").expectFailure()).contains("has already been reset");
         cluster.startAgain("h1");
         cluster.awaitReady("h1");
@@ -264,7 +264,7 @@ class SnapshotRestoreTest {
                     StandardCopyOption.REPLACE_EXISTING);
         }
 
-        String said = k3s(
+        String output = k3s(
                         "h2",
                         "etcd-snapshot",
                         "restore",
@@ -273,7 +273,7 @@ class SnapshotRestoreTest {
                         "/var/lib/rancher/words")
                 .expectSuccess();
 
-        assertThat(said).contains("wrote /etc/rancher/k3s/config.yaml").contains(RESET);
+        assertThat(output).contains("wrote /etc/rancher/k3s/config.yaml").contains(RESET);
         assertThat(lab.path("h2", "/var/lib/rancher/k3s/server/manifests/mine.yaml"))
                 .hasContent("# mine\n");
         cluster.start("h2", List.of());

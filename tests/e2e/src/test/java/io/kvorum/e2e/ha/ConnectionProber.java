@@ -26,7 +26,7 @@ final class ConnectionProber implements AutoCloseable {
     /** @param tls of an administrator */
     ConnectionProber(SSLContext tls, String address) {
         this.read = new FreshRead(tls, address, 6443);
-        this.thread = Thread.ofPlatform().name("door-watch").start(this::run);
+        this.thread = Thread.ofPlatform().name("connection-prober").start(this::run);
     }
 
     private void run() {

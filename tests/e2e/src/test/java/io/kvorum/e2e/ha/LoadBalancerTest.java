@@ -61,18 +61,19 @@ class LoadBalancerTest {
     @Test
     @Order(2)
     void everyAcceptedConnectionCanReadDuringARestart() {
-        try (var door = new ConnectionProber(ConsistencyChecker.tls(cluster.kubeconfig("h2")), lab.address("h2"))) {
-            Await.until("answers", SOON, () -> door.served() > 3);
+        try (var prober = new ConnectionProber(ConsistencyChecker.tls(cluster.kubeconfig("h2")), lab.address("h2"))) {
+            Await.until("answers", SOON, () -> prober.served() > 3);
 
             cluster.stop("h2");
-            int before = door.rejected();
-            Await.until("refusals", SOON, () -> door.rejected() > before + 3);
+            int before = prober.rejected();
+            Await.until("refusals", SOON, () -> prober.rejected() > before + 3);
             Await.until("a red back end", SOON, () -> balancer.standings().contains("k3s_servers/server2=DOWN"));
-            int served = door.served();
+            int served = prober.served();
             cluster.startAgain("h2");
-            Await.until("answers of the new process", SOON, () -> door.served() > served + 20, () -> cluster.log("h2"));
+            Await.until(
+                    "answers of the new process", SOON, () -> prober.served() > served + 20, () -> cluster.log("h2"));
 
-            assertThat(door.letDown()).isEmpty();
+            assertThat(prober.letDown()).isEmpty();
         }
         cluster.awaitReady("h2");
         awaitAllGreen();
@@ -81,18 +82,18 @@ class LoadBalancerTest {
     @Test
     @Order(3)
     void everyAcceptedConnectionCanReadWithoutQuorum() {
-        try (var door = new ConnectionProber(ConsistencyChecker.tls(cluster.kubeconfig("h1")), lab.address("h1"))) {
+        try (var prober = new ConnectionProber(ConsistencyChecker.tls(cluster.kubeconfig("h1")), lab.address("h1"))) {
             lab.powerOff("h2");
             lab.powerOff("h3");
-            int served = door.served();
-            Await.until("answers without a quorum", SOON, () -> door.served() > served + 50);
+            int served = prober.served();
+            Await.until("answers without a quorum", SOON, () -> prober.served() > served + 50);
 
             cluster.stop("h1");
             cluster.startAgain("h1");
-            int before = door.served();
-            Await.until("answers of a lone start", SOON, () -> door.served() > before + 20, () -> cluster.log("h1"));
+            int before = prober.served();
+            Await.until("answers of a lone start", SOON, () -> prober.served() > before + 20, () -> cluster.log("h1"));
 
-            assertThat(door.letDown()).isEmpty();
+            assertThat(prober.letDown()).isEmpty();
         }
         cluster.powerOn("h2");
         cluster.powerOn("h3");
@@ -126,15 +127,15 @@ class LoadBalancerTest {
     @Order(5)
     void aRemovedServerAcceptsNoConnections() {
         cluster.pointAt("h1", lab.address("h1"));
-        try (var door = new ConnectionProber(ConsistencyChecker.tls(cluster.kubeconfig("h3")), lab.address("h3"))) {
-            Await.until("answers", SOON, () -> door.served() > 3);
+        try (var prober = new ConnectionProber(ConsistencyChecker.tls(cluster.kubeconfig("h3")), lab.address("h3"))) {
+            Await.until("answers", SOON, () -> prober.served() > 3);
 
             cluster.kubectl("h1", "delete", "node", "h3", "--timeout=30s", "--request-timeout=60s");
             Await.until("the end of the removed server", SOON, () -> !cluster.isRunning("h3"), () -> cluster.log("h3"));
-            int before = door.rejected();
-            Await.until("refusals", SOON, () -> door.rejected() > before + 3);
+            int before = prober.rejected();
+            Await.until("refusals", SOON, () -> prober.rejected() > before + 3);
 
-            assertThat(door.letDown()).isEmpty();
+            assertThat(prober.letDown()).isEmpty();
         }
         Await.until(
                 "red back ends",

@@ -106,7 +106,7 @@ final class CrossArchitectureReleaseTest {
             Path file = Files.writeString(programs.resolve(program), "#!/bin/sh\necho aarch64\n");
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
         }
-        String said = new Shell()
+        String output = new Shell()
                 .with("PATH", programs + ":" + System.getenv("PATH"))
                 .with("GITHUB_URL", directory.resolve("nothing").toString())
                 .with("INSTALL_K3S_BIN_DIR", directory.resolve("bin").toString())
@@ -121,6 +121,6 @@ final class CrossArchitectureReleaseTest {
                                         .resolve("dist/install/install.sh")
                                         .toString()))
                 .expectFailure();
-        assertThat(said).contains("sha256sum-arm64.txt");
+        assertThat(output).contains("sha256sum-arm64.txt");
     }
 }

@@ -158,9 +158,9 @@ final class RunbookTest {
     @Order(3)
     void theDatastoreReportsItsHealth() {
         Block block = block("Verifying etcd Cluster Health", 1);
-        String said = play(h(1), block);
-        assertThat(said).contains("on-demand-h1");
-        assertThat(said.lines().filter(line -> line.contains("is healthy"))).hasSize(3);
+        String output = play(h(1), block);
+        assertThat(output).contains("on-demand-h1");
+        assertThat(output.lines().filter(line -> line.contains("is healthy"))).hasSize(3);
         // the first command of the block finds what its second one saved
         assertThat(play(h(1), block.until("# Check etcd endpoint health"))).contains("on-demand-h1");
     }

@@ -246,9 +246,9 @@ class AgentsTest {
     @Test
     @Order(6)
     void theKubeletPortRequiresClusterCredentials() {
-        String door = "https://" + lab.address("h3") + ":10250/pods";
+        String podsUrl = "https://" + lab.address("h3") + ":10250/pods";
 
-        assertThat(status("curl", "-sk", "-o", "/dev/null", "-w", "%{http_code}", door))
+        assertThat(status("curl", "-sk", "-o", "/dev/null", "-w", "%{http_code}", podsUrl))
                 .isEqualTo("401");
         String directory = "/var/lib/rancher/k3s/agent/";
         assertThat(status(
@@ -264,7 +264,7 @@ class AgentsTest {
                         directory + "client-kubelet.crt",
                         "--key",
                         directory + "client-kubelet.key",
-                        door))
+                        podsUrl))
                 .isEqualTo("403");
     }
 

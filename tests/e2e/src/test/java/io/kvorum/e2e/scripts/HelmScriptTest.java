@@ -29,10 +29,10 @@ final class HelmScriptTest {
                   upgrade) [ -e "$4" ] && echo "installs ${4##*/}" ;;
                 esac""");
 
-        String said = script.run(chart().with("CHART", "https://charts.example/shop.tar.gz"), "install")
+        String response = script.run(chart().with("CHART", "https://charts.example/shop.tar.gz"), "install")
                 .expectSuccess();
 
-        assertThat(said).contains("installs shop.tar.gz");
+        assertThat(response).contains("installs shop.tar.gz");
     }
 
     /** The namespace may still be created later. */

@@ -35,11 +35,11 @@ final class CommandStartTest {
             flock 9
             exec "$0" --version
             """;
-        String said = new Shell()
+        String output = new Shell()
                 .run(
                         Duration.ofMinutes(1),
                         List.of("sh", "-ec", script, Distribution.program("k3s").toString()))
                 .expectSuccess();
-        assertThat(said).startsWith("k3s version");
+        assertThat(output).startsWith("k3s version");
     }
 }

@@ -19,12 +19,12 @@ public final class BulkWrites {
     private static final String PREFIX_END = "bulk0";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private final MemberConnection door;
+    private final MemberConnection connection;
     private final RunStatistics tally;
     private final Random random;
 
-    public BulkWrites(MemberConnection door, RunStatistics tally, Random random) {
-        this.door = door;
+    public BulkWrites(MemberConnection connection, RunStatistics tally, Random random) {
+        this.connection = connection;
         this.tally = tally;
         this.random = random;
     }
@@ -38,7 +38,7 @@ public final class BulkWrites {
                 .setValue(ByteString.copyFrom(value))
                 .build();
         try {
-            return door.kv(TIMEOUT).put(request).hasHeader();
+            return connection.kv(TIMEOUT).put(request).hasHeader();
         } catch (StatusRuntimeException e) {
             tally.failed(e.getStatus());
             return false;
@@ -75,14 +75,16 @@ public final class BulkWrites {
     /** Deletes the keys and their history, and shrinks the members' files. */
     public void delete(List<MemberConnection> members) {
         try {
-            long revision = door.kv(TIMEOUT)
+            long revision = connection
+                    .kv(TIMEOUT)
                     .deleteRange(DeleteRangeRequest.newBuilder()
                             .setKey(ByteString.copyFromUtf8(PREFIX))
                             .setRangeEnd(ByteString.copyFromUtf8(PREFIX_END))
                             .build())
                     .getHeader()
                     .getRevision();
-            door.kv(TIMEOUT)
+            connection
+                    .kv(TIMEOUT)
                     .compact(CompactionRequest.newBuilder()
                             .setRevision(revision)
                             .setPhysical(true)

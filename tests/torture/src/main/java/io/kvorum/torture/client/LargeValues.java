@@ -22,18 +22,20 @@ public final class LargeValues {
         this.random = random;
     }
 
-    public void write(MemberConnection door, int count) {
+    public void write(MemberConnection connection, int count) {
         ByteString key = ByteString.copyFromUtf8("large/" + random.nextLong());
         try {
             for (int i = 0; i < count; i++) {
                 String value = "%016x".formatted(random.nextLong()).repeat(1 + random.nextInt(MAX_BYTES / 16));
-                door.kv(TIMEOUT)
+                connection
+                        .kv(TIMEOUT)
                         .put(PutRequest.newBuilder()
                                 .setKey(key)
                                 .setValue(ByteString.copyFromUtf8(value))
                                 .build());
             }
-            door.kv(TIMEOUT)
+            connection
+                    .kv(TIMEOUT)
                     .deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build());
         } catch (StatusRuntimeException e) {
             tally.failed(e.getStatus());

@@ -56,15 +56,15 @@ public final class LeaseHolder {
         }
     }
 
-    private MemberConnection anyDoor() {
-        var doors = rack.doors();
-        return doors.get(random.nextInt(doors.size()));
+    private MemberConnection anyConnection() {
+        var connections = rack.connections();
+        return connections.get(random.nextInt(connections.size()));
     }
 
     private void holdOne(String key) throws InterruptedException {
         long ttl = 2 + random.nextLong(5);
         long renewedAt = System.nanoTime();
-        var granted = anyDoor()
+        var granted = anyConnection()
                 .lease(Duration.ofSeconds(3))
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(ttl).build());
         long id = granted.getID();
@@ -89,7 +89,7 @@ public final class LeaseHolder {
                     .setValue(ByteString.copyFromUtf8("held"))
                     .setLease(lease)
                     .build();
-            anyDoor().kv(Duration.ofSeconds(3)).put(put);
+            anyConnection().kv(Duration.ofSeconds(3)).put(put);
             return true;
         } catch (StatusRuntimeException e) {
             tally.failed(e.getStatus());
@@ -100,7 +100,7 @@ public final class LeaseHolder {
     /** Returns true if the lease existed and was renewed. */
     private boolean renew(long id) throws InterruptedException {
         var answer = new CompletableFuture<Long>();
-        StreamObserver<LeaseKeepAliveRequest> requests = anyDoor()
+        StreamObserver<LeaseKeepAliveRequest> requests = anyConnection()
                 .keepAlive(Duration.ofSeconds(2))
                 .leaseKeepAlive(new StreamObserver<>() {
                     @Override

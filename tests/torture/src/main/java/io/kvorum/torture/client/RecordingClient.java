@@ -69,7 +69,7 @@ public final class RecordingClient {
         long calledAt = System.nanoTime();
         Echo echo;
         try {
-            echo = send(rack.door(seat.host()).kv(timeout()), input, isSerializable);
+            echo = send(rack.connection(seat.host()).kv(timeout()), input, isSerializable);
         } catch (StatusRuntimeException e) {
             tally.failed(e.getStatus());
             echo = null;

@@ -69,17 +69,17 @@ public final class WatchClient implements Runnable {
     public void run() {
         try {
             while (!isOver.getAsBoolean()) {
-                List<MemberConnection> doors = rack.doors();
-                watch(doors.get(random.nextInt(doors.size())), 1000 + random.nextLong(LONGEST_STAY_MILLIS));
+                List<MemberConnection> connections = rack.connections();
+                watch(connections.get(random.nextInt(connections.size())), 1000 + random.nextLong(LONGEST_STAY_MILLIS));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void watch(MemberConnection door, long stayMillis) throws InterruptedException {
-        var stream = new Stream(door.host());
-        StreamObserver<WatchRequest> requests = door.watch().watch(stream);
+    private void watch(MemberConnection connection, long stayMillis) throws InterruptedException {
+        var stream = new Stream(connection.host());
+        StreamObserver<WatchRequest> requests = connection.watch().watch(stream);
         requests.onNext(WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder()
                         .setKey(ALL)

@@ -26,7 +26,7 @@ public final class MemberSlots implements AutoCloseable {
     private final Path directory;
     private final JavaCommand java;
     private final List<MemberSlot> seats;
-    private final Map<Integer, MemberConnection> doors;
+    private final Map<Integer, MemberConnection> connections;
     private final RunStatistics tally;
     private final List<String> unplannedStops = new ArrayList<>();
     private int named;
@@ -46,7 +46,7 @@ public final class MemberSlots implements AutoCloseable {
                 .collect(Collectors.joining(","));
         first.forEach(seat -> seat.take(new Sitter(nextName(), 0, directoryOf(seat), cluster)));
         certify(cluster, 0);
-        this.doors = IntStream.rangeClosed(1, site.hosts())
+        this.connections = IntStream.rangeClosed(1, site.hosts())
                 .boxed()
                 .collect(Collectors.toMap(host -> host, host -> MemberConnection.to(site, host, certificates())));
     }
@@ -103,16 +103,16 @@ public final class MemberSlots implements AutoCloseable {
         return seats.get(host - 1);
     }
 
-    public MemberConnection door(int host) {
-        MemberConnection door = doors.get(host);
-        if (door == null) {
+    public MemberConnection connection(int host) {
+        MemberConnection connection = connections.get(host);
+        if (connection == null) {
             throw new IllegalArgumentException("there is no host " + host);
         }
-        return door;
+        return connection;
     }
 
-    public List<MemberConnection> doors() {
-        return taken().stream().map(seat -> door(seat.host())).toList();
+    public List<MemberConnection> connections() {
+        return taken().stream().map(seat -> connection(seat.host())).toList();
     }
 
     public synchronized void startAll() {
@@ -183,7 +183,7 @@ public final class MemberSlots implements AutoCloseable {
         }
         command.addAll(extraFlags);
         seat.started(MemberProcess.start(command, log(seat, sitter)));
-        door(seat.host()).retryNow();
+        connection(seat.host()).retryNow();
     }
 
     private List<String> certificateFlags(String name) {
@@ -276,7 +276,7 @@ public final class MemberSlots implements AutoCloseable {
     }
 
     public void retryConnections() {
-        doors.values().forEach(MemberConnection::retryNow);
+        connections.values().forEach(MemberConnection::retryNow);
     }
 
     public static void copy(Path from, Path to) {
@@ -325,6 +325,6 @@ public final class MemberSlots implements AutoCloseable {
     @Override
     public void close() {
         seats.forEach(this::kill);
-        doors.values().forEach(MemberConnection::close);
+        connections.values().forEach(MemberConnection::close);
     }
 }

@@ -62,7 +62,7 @@ public final class Membership {
 
     public Optional<StatusResponse> status(MemberSlot seat) {
         try {
-            return Optional.of(rack.door(seat.host())
+            return Optional.of(rack.connection(seat.host())
                     .maintenance(Duration.ofMillis(700))
                     .status(StatusRequest.getDefaultInstance()));
         } catch (StatusRuntimeException e) {
@@ -75,7 +75,7 @@ public final class Membership {
         for (MemberSlot seat : rack.taken()) {
             if (seat.isRunning()) {
                 try {
-                    List<Member> members = rack.door(seat.host())
+                    List<Member> members = rack.connection(seat.host())
                             .cluster(Duration.ofSeconds(1))
                             .memberList(MemberListRequest.newBuilder()
                                     .setLinearizable(true)
@@ -106,7 +106,7 @@ public final class Membership {
             return;
         }
         try {
-            long id = rack.door(leader.get().host())
+            long id = rack.connection(leader.get().host())
                     .cluster(TIMEOUT)
                     .memberAdd(MemberAddRequest.newBuilder()
                             .addPeerURLs(rack.peerUrl(free.get().host()))
@@ -135,7 +135,7 @@ public final class Membership {
             if (leader.isEmpty()) {
                 return false;
             }
-            rack.door(leader.get().host())
+            rack.connection(leader.get().host())
                     .cluster(TIMEOUT)
                     .memberPromote(MemberPromoteRequest.newBuilder().setID(id).build());
             return true;
@@ -152,7 +152,7 @@ public final class Membership {
         Optional<MemberSlot> leader = leader();
         if (member.isPresent() && leader.isPresent()) {
             try {
-                rack.door(leader.get().host())
+                rack.connection(leader.get().host())
                         .cluster(TIMEOUT)
                         .memberRemove(MemberRemoveRequest.newBuilder()
                                 .setID(member.get().getID())

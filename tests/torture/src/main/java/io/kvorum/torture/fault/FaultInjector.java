@@ -213,7 +213,7 @@ public final class FaultInjector {
     }
 
     private void writeLargeValuesBeside(MemberSlot seat) {
-        new LargeValues(tally, random).write(rack.door(other(seat).host()), LARGE_VALUES);
+        new LargeValues(tally, random).write(rack.connection(other(seat).host()), LARGE_VALUES);
     }
 
     private MemberSlot other(MemberSlot seat) {
@@ -230,9 +230,9 @@ public final class FaultInjector {
         Optional<Long> id = memberId(seat);
         noteIfLeader(seat);
         rack.kill(seat);
-        MemberConnection door = rack.door(other(seat).host());
-        Recovery.await(() -> revision(door, TIMEOUT).isPresent(), LONGEST_WAIT);
-        new BulkWrites(door, tally, random).outrunLog();
+        MemberConnection connection = rack.connection(other(seat).host());
+        Recovery.await(() -> revision(connection, TIMEOUT).isPresent(), LONGEST_WAIT);
+        new BulkWrites(connection, tally, random).outrunLog();
         writeLargeValuesBeside(seat);
         site.throttle(seat.host(), TRANSFER_KBIT_PER_SECOND);
         rack.restart(seat);
@@ -327,7 +327,7 @@ public final class FaultInjector {
     private boolean allAnswer() {
         return rack.taken().stream()
                 .allMatch(other -> !other.isBroken()
-                        && revision(rack.door(other.host()), TIMEOUT).isPresent());
+                        && revision(rack.connection(other.host()), TIMEOUT).isPresent());
     }
 
     private static void awaitEnd(@Nullable MemberProcess process) throws InterruptedException {
@@ -377,7 +377,7 @@ public final class FaultInjector {
     private boolean serves(MemberSlot seat, @Nullable MemberProcess process) {
         return process != null
                 && process.isRunning()
-                && revision(rack.door(seat.host()), TIMEOUT).isPresent();
+                && revision(rack.connection(seat.host()), TIMEOUT).isPresent();
     }
 
     private Runnable addMember() throws InterruptedException {
@@ -408,8 +408,8 @@ public final class FaultInjector {
         membership
                 .leader()
                 .filter(leader -> !leader.equals(seat))
-                .ifPresent(leader -> attempt(
-                        () -> rack.door(leader.host()).maintenance(TIMEOUT).moveLeader(request)));
+                .ifPresent(leader -> attempt(() ->
+                        rack.connection(leader.host()).maintenance(TIMEOUT).moveLeader(request)));
     }
 
     private Runnable compact() {
@@ -417,7 +417,7 @@ public final class FaultInjector {
         List<MemberSlot> taken = rack.taken();
         MemberSlot seat = taken.get(random.nextInt(taken.size()));
         if (revision > 1) {
-            attempt(() -> rack.door(seat.host())
+            attempt(() -> rack.connection(seat.host())
                     .kv(TIMEOUT)
                     .compact(CompactionRequest.newBuilder()
                             .setRevision(revision)
@@ -428,7 +428,7 @@ public final class FaultInjector {
     }
 
     private Runnable defragment(MemberSlot seat) {
-        attempt(() -> rack.door(seat.host())
+        attempt(() -> rack.connection(seat.host())
                 .maintenance(Duration.ofSeconds(10))
                 .defragment(DefragmentRequest.getDefaultInstance()));
         return FaultInjector::nothing;
@@ -443,12 +443,12 @@ public final class FaultInjector {
     }
 
     /** The latest revision from a linearizable read at one member; empty after the timeout. */
-    public static Optional<Long> revision(MemberConnection door, Duration limit) {
+    public static Optional<Long> revision(MemberConnection connection, Duration limit) {
         try {
             var request = RangeRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8("nothing"))
                     .build();
-            return Optional.of(door.kv(limit).range(request).getHeader().getRevision());
+            return Optional.of(connection.kv(limit).range(request).getHeader().getRevision());
         } catch (StatusRuntimeException e) {
             return Optional.empty();
         }

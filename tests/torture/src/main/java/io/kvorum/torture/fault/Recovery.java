@@ -98,16 +98,17 @@ public final class Recovery {
 
     /** Restarts a stopped member, so that the round can be checked. */
     private void wake(MemberSlot seat) {
-        if (seat.isRunning() && hasStopped(rack.door(seat.host()))) {
+        if (seat.isRunning() && hasStopped(rack.connection(seat.host()))) {
             rack.stoppedByItself(seat);
             rack.kill(seat);
         }
         rack.restart(seat);
     }
 
-    private static boolean hasStopped(MemberConnection door) {
+    private static boolean hasStopped(MemberConnection connection) {
         try {
-            door.kv(TIMEOUT)
+            connection
+                    .kv(TIMEOUT)
                     .range(RangeRequest.newBuilder()
                             .setKey(ByteString.copyFromUtf8("nothing"))
                             .setSerializable(true)
@@ -137,9 +138,9 @@ public final class Recovery {
 
     /** Takes a thread dump of a member that responds late, because one that never recovers needs an administrator. */
     private boolean answers(MemberSlot seat) throws InterruptedException {
-        MemberConnection door = rack.door(seat.host());
+        MemberConnection connection = rack.connection(seat.host());
         BooleanSupplier hasAnswered =
-                () -> FaultInjector.revision(door, TIMEOUT).isPresent();
+                () -> FaultInjector.revision(connection, TIMEOUT).isPresent();
         if (await(hasAnswered, UNTIL_LATE)) {
             return true;
         }
@@ -169,8 +170,8 @@ public final class Recovery {
 
     /** The latest revision, from a linearizable read. */
     public Optional<Long> revision() {
-        return rack.doors().stream()
-                .map(door -> FaultInjector.revision(door, TIMEOUT))
+        return rack.connections().stream()
+                .map(connection -> FaultInjector.revision(connection, TIMEOUT))
                 .flatMap(Optional::stream)
                 .findFirst();
     }
@@ -193,7 +194,7 @@ public final class Recovery {
     private boolean hash(MemberSlot seat, long revision, Map<Integer, String> hashes) {
         @Nullable HashKVResponse answer;
         try {
-            answer = rack.door(seat.host())
+            answer = rack.connection(seat.host())
                     .maintenance(Duration.ofSeconds(10))
                     .hashKV(HashKVRequest.newBuilder().setRevision(revision).build());
         } catch (StatusRuntimeException e) {

@@ -97,26 +97,26 @@ public final class LimitRanger implements AdmissionPlugin {
 
     @Override
     public void check(AdmissionRequest request) {
-        SequencedSet<String> complaints = new LinkedHashSet<>();
+        SequencedSet<String> violations = new LinkedHashSet<>();
         if (AdmissionRequests.isNew(request, KnownResources.PODS) || isResize(request)) {
             JsonNode spec = AdmissionRequests.object(request).path("spec");
             for (LimitBounds limit : limits(request, "Container")) {
                 containers(spec)
-                        .forEach(each -> complaints.addAll(
-                                limit.complaints(PodResources.of(each, "requests"), PodResources.of(each, "limits"))));
+                        .forEach(each -> violations.addAll(
+                                limit.violations(PodResources.of(each, "requests"), PodResources.of(each, "limits"))));
             }
             limits(request, "Pod")
-                    .forEach(limit -> complaints.addAll(
-                            limit.complaints(PodResources.requests(spec), PodResources.limits(spec))));
+                    .forEach(limit -> violations.addAll(
+                            limit.violations(PodResources.requests(spec), PodResources.limits(spec))));
         } else if (isNewRequestOfClaim(request)) {
             JsonNode spec = AdmissionRequests.object(request).path("spec");
             limits(request, "PersistentVolumeClaim")
-                    .forEach(limit -> complaints.addAll(limit.complaints(PodResources.of(spec, "requests"), null)));
+                    .forEach(limit -> violations.addAll(limit.violations(PodResources.of(spec, "requests"), null)));
         }
-        if (!complaints.isEmpty()) {
+        if (!violations.isEmpty()) {
             throw AdmissionRequests.forbidden(
                     request,
-                    complaints.size() == 1 ? complaints.getFirst() : "[" + String.join(", ", complaints) + "]");
+                    violations.size() == 1 ? violations.getFirst() : "[" + String.join(", ", violations) + "]");
         }
     }
 

@@ -25,8 +25,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** Tests a custom resource with a conversion webhook that counts its calls. */
 class RequestVersionsTest {
     private static final String DEFINITION = """
-            {'metadata':{'name':'doors.example.com'},'spec':{'group':'example.com','scope':'Namespaced',
-             'names':{'plural':'doors','kind':'Door'},'conversion':{'strategy':'Webhook'},'versions':[
+            {'metadata':{'name':'widgets.example.com'},'spec':{'group':'example.com','scope':'Namespaced',
+             'names':{'plural':'widgets','kind':'Widget'},'conversion':{'strategy':'Webhook'},'versions':[
               {'name':'v1','served':true,'storage':true,'schema':{'openAPIV3Schema':{'type':'object','x-kubernetes-preserve-unknown-fields':true}}},
               {'name':'v2','served':true,'schema':{'openAPIV3Schema':{'type':'object','x-kubernetes-preserve-unknown-fields':true}}},
               {'name':'v3','served':true,'schema':{'openAPIV3Schema':{'type':'object','x-kubernetes-preserve-unknown-fields':true}}}]}}""";
@@ -47,7 +47,7 @@ class RequestVersionsTest {
     }
 
     private ResourceType type(String version) {
-        return kinds.resource(new GroupVersionResource("example.com", version, "doors"))
+        return kinds.resource(new GroupVersionResource("example.com", version, "widgets"))
                 .orElseThrow();
     }
 
@@ -59,7 +59,7 @@ class RequestVersionsTest {
                 "web",
                 "front",
                 FakeClusterObjects.json(
-                        "{'apiVersion':'example.com/v2','kind':'Door','metadata':{'name':'front'},'at':'a'}"),
+                        "{'apiVersion':'example.com/v2','kind':'Widget','metadata':{'name':'front'},'at':'a'}"),
                 null,
                 new Caller("ann", "", List.of(), Map.of()),
                 new AdmissionContext(new AdmissionContext.Options(false, "", "", Tree.object()), true));
@@ -87,7 +87,7 @@ class RequestVersionsTest {
                 "web",
                 "front",
                 null,
-                FakeClusterObjects.json("{'apiVersion':'example.com/v1','kind':'Door','metadata':{'name':'front'}}"),
+                FakeClusterObjects.json("{'apiVersion':'example.com/v1','kind':'Widget','metadata':{'name':'front'}}"),
                 create.caller(),
                 create.context());
         RequestVersions versions = new RequestVersions(request, kinds.now());

@@ -148,15 +148,15 @@ class PolicyVersionsTest {
     void conversionFailureIsAPolicyFailure(String failurePolicy, boolean isRejected) {
         ServedKinds kinds = new ServedKinds(KINDS.now());
         kinds.serve(new Definition(FakeClusterObjects.json("""
-                        {'metadata':{'name':'doors.example.com'},'spec':{'group':'example.com','scope':'Namespaced',
-                         'names':{'plural':'doors','kind':'Door'},'conversion':{'strategy':'Webhook'},'versions':[
+                        {'metadata':{'name':'widgets.example.com'},'spec':{'group':'example.com','scope':'Namespaced',
+                         'names':{'plural':'widgets','kind':'Widget'},'conversion':{'strategy':'Webhook'},'versions':[
                           {'name':'v1','served':true,'storage':true,'schema':{'openAPIV3Schema':{'type':'object'}}},
                           {'name':'v2','served':true,'schema':{'openAPIV3Schema':{'type':'object'}}}]}}""")).resources(new RegexCache(), (_, version) -> {
             throw ApiException.internal("no conversion to " + version);
         }));
         objects.put(KnownResources.VALIDATING_POLICIES, """
                 {'metadata':{'name':'p'},'spec':{'failurePolicy':'%s','matchConstraints':{'resourceRules':[{'apiGroups':['example.com'],
-                 'apiVersions':['v2'],'operations':['*'],'resources':['doors']}]},'validations':[{'expression':'true'}]}}""".formatted(failurePolicy));
+                 'apiVersions':['v2'],'operations':['*'],'resources':['widgets']}]},'validations':[{'expression':'true'}]}}""".formatted(failurePolicy));
         objects.put(
                 KnownResources.VALIDATING_POLICY_BINDINGS,
                 "{'metadata':{'name':'b'},'spec':{'policyName':'p','validationActions':['Deny']}}");
@@ -164,17 +164,17 @@ class PolicyVersionsTest {
                 kinds,
                 "example.com",
                 "v1",
-                "doors",
+                "widgets",
                 "",
-                "{'apiVersion':'example.com/v1','kind':'Door','metadata':{'name':'d'}}");
-        try (var ofDoors = new AdmissionPolicies(
+                "{'apiVersion':'example.com/v1','kind':'Widget','metadata':{'name':'d'}}");
+        try (var ofWidgets = new AdmissionPolicies(
                 objects,
                 kinds,
                 new Authorizer(objects, List.of()),
                 new DynamicAdmissionMetrics(new PrometheusRegistry()))) {
-            ofDoors.start();
+            ofWidgets.start();
 
-            Throwable rejection = catchThrowable(() -> ofDoors.plugins().forEach(each -> each.check(request)));
+            Throwable rejection = catchThrowable(() -> ofWidgets.plugins().forEach(each -> each.check(request)));
 
             assertThat(rejection != null).isEqualTo(isRejected);
         }

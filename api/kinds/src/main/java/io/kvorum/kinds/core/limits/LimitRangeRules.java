@@ -65,12 +65,10 @@ final class LimitRangeRules implements KindRules {
     }
 
     private static List<String> typeName(String type) {
-        List<String> complaints = Names.qualified(type);
+        List<String> errors = Names.qualified(type);
         boolean isKnown = type.contains("/")
                 || List.of("Pod", "Container", "PersistentVolumeClaim").contains(type);
-        return complaints.isEmpty() && !isKnown
-                ? List.of("must be a standard limit type or fully qualified")
-                : complaints;
+        return errors.isEmpty() && !isKnown ? List.of("must be a standard limit type or fully qualified") : errors;
     }
 
     /** Reports the defaults of a pod limit, and leaves them out of further checks. */

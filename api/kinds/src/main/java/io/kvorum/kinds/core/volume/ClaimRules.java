@@ -126,13 +126,13 @@ final class ClaimRules implements KindRules {
 
     /** Validates a resource name, and reports an invalid name at the path of the map that contains it. */
     private static boolean isValidResource(String name, Field map) {
-        List<String> complaints = Names.qualified(name);
-        map.problems().invalid(map.place(), name, complaints);
-        boolean isUnsupported = complaints.isEmpty() && ResourceLists.isNative(name) && !name.equals("storage");
+        List<String> errors = Names.qualified(name);
+        map.problems().invalid(map.place(), name, errors);
+        boolean isUnsupported = errors.isEmpty() && ResourceLists.isNative(name) && !name.equals("storage");
         if (isUnsupported) {
             map.problems().unsupported(map.place(), name, List.of("storage"));
         }
-        return complaints.isEmpty() && !isUnsupported;
+        return errors.isEmpty() && !isUnsupported;
     }
 
     @Override

@@ -40,12 +40,12 @@ final class RuleCosts {
         ValidationRule.Costs costs = rule.highestCosts(schema);
         double cost = costs.ofTest() * (Double.isInfinite(copies) ? SchemaSizes.maxInRequest(schema) : copies);
         if (cost > MAX_OF_RULE) {
-            problems.forbidden(at.field("rule"), complaint("estimated rule cost", cost / MAX_OF_RULE));
+            problems.forbidden(at.field("rule"), error("estimated rule cost", cost / MAX_OF_RULE));
         }
         if (costs.ofMessage() > MAX_OF_RULE) {
             problems.forbidden(
                     at.field("messageExpression"),
-                    complaint("estimated messageExpression cost", costs.ofMessage() / MAX_OF_RULE));
+                    error("estimated messageExpression cost", costs.ofMessage() / MAX_OF_RULE));
         }
         total += cost + costs.ofMessage();
         if (costs.ofMessage() >= LEAST_NAMED) {
@@ -68,13 +68,13 @@ final class RuleCosts {
                                     "contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema"));
             problems.forbidden(
                     schema,
-                    complaint(
+                    error(
                             "x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema",
                             total / MAX_OF_SCHEMA));
         }
     }
 
-    private static String complaint(String what, double factor) {
+    private static String error(String what, double factor) {
         String times =
                 factor > 100 ? "more than 100x" : String.format(Locale.ROOT, factor < 1.5 ? "%fx" : "%.1fx", factor);
         return ("%s exceeds budget by factor of %s (try simplifying the rule, or adding maxItems, maxProperties, and maxLength"

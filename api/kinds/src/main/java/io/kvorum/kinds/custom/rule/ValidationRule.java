@@ -109,7 +109,7 @@ final class ValidationRule {
                         "may not be set if oldSelf is not used in rule");
             }
         } catch (CompilationFailed e) {
-            problems.invalid(at.field("rule"), rule, complaint(e, "cel expression must evaluate to a bool"));
+            problems.invalid(at.field("rule"), rule, error(e, "cel expression must evaluate to a bool"));
         }
         if (hasMessageExpression()) {
             try {
@@ -118,7 +118,7 @@ final class ValidationRule {
                 problems.invalid(
                         at.field("messageExpression"),
                         rule,
-                        "messageExpression " + complaint(e, "must evaluate to a string"));
+                        "messageExpression " + error(e, "must evaluate to a string"));
             }
         }
     }
@@ -141,7 +141,7 @@ final class ValidationRule {
 
     record Costs(double ofTest, double ofMessage) {}
 
-    private static String complaint(CompilationFailed e, String ofType) {
+    private static String error(CompilationFailed e, String ofType) {
         return String.valueOf(e.getMessage()).startsWith("must evaluate") ? ofType : e.getMessage() + "";
     }
 

@@ -58,9 +58,9 @@ public abstract class Subcommand {
         demand(arguments().isEmpty(), "unexpected argument \"%s\"".formatted(String.join(" ", arguments())));
     }
 
-    public static void demand(boolean condition, String complaint) {
+    public static void demand(boolean condition, String error) {
         if (!condition) {
-            throw new Failure(complaint);
+            throw new Failure(error);
         }
     }
 
@@ -89,17 +89,17 @@ public abstract class Subcommand {
 
     /** Runs the action for each ID and continues after failures. Throws one exception for all failures at the end. */
     public final void forEach(List<String> ids, OneAct act) throws InterruptedException {
-        List<String> complaints = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         for (String id : ids) {
             try {
                 act.on(id);
             } catch (Failure failure) {
-                complaints.add(failure.text());
+                errors.add(failure.text());
             } catch (io.kvorum.cri.CriException failure) {
-                complaints.add("%s %s: %s".formatted(failure.call(), id, failure.reason()));
+                errors.add("%s %s: %s".formatted(failure.call(), id, failure.reason()));
             }
         }
-        demand(complaints.isEmpty(), String.join("\n", complaints));
+        demand(errors.isEmpty(), String.join("\n", errors));
     }
 
     /** An action on one container, pod or image. */

@@ -113,10 +113,10 @@ public final class ExecCommand extends Subcommand {
 
     private void endWith(int exitCode, String id) {
         if (exitCode != 0 && !ignoreErrors) {
-            boolean said = etcdNamed(id).isPresent(); // etcdctl has already printed the error
+            boolean isReported = etcdNamed(id).isPresent(); // etcdctl has already printed the error
             throw new Failure(
                     exitCode,
-                    said ? "" : "execing command in container: command terminated with exit code " + exitCode);
+                    isReported ? "" : "execing command in container: command terminated with exit code " + exitCode);
         }
     }
 

@@ -36,9 +36,9 @@ public abstract class Subcommand {
     }
 
     /** Rejects the command unless the condition on its arguments holds. */
-    public static void demand(boolean condition, String complaint) {
+    public static void demand(boolean condition, String error) {
         if (!condition) {
-            throw Failure.badArguments(complaint);
+            throw Failure.badArguments(error);
         }
     }
 

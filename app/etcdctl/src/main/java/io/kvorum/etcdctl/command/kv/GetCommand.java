@@ -114,7 +114,7 @@ public final class GetCommand extends Subcommand {
         };
     }
 
-    private static Failure badFeature(String complaint) {
-        return new Failure(Failure.Code.BAD_FEATURE, complaint);
+    private static Failure badFeature(String error) {
+        return new Failure(Failure.Code.BAD_FEATURE, error);
     }
 }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
         customSynopsis = "put [options] <key> <value> (<value> can also be given from stdin)",
         description = "Puts the given key into the store")
 public final class PutCommand extends Subcommand {
-    private static final String COMPLAINT = "put command needs 1 argument and input from stdin or 2 arguments";
+    private static final String USAGE_ERROR = "put command needs 1 argument and input from stdin or 2 arguments";
 
     @Option(
             names = "--ignore-lease",
@@ -53,7 +53,7 @@ public final class PutCommand extends Subcommand {
     }
 
     PutRequest request() {
-        demand(!arguments().isEmpty(), COMPLAINT);
+        demand(!arguments().isEmpty(), USAGE_ERROR);
         demand(!ignoreValue || arguments().size() == 1, "put command needs only 1 argument when 'ignore-value' is set");
         ByteString value = ignoreValue ? ByteString.EMPTY : value();
         return PutRequest.newBuilder()
@@ -72,10 +72,10 @@ public final class PutCommand extends Subcommand {
         }
         try {
             ByteString value = ByteString.readFrom(session.in());
-            demand(!value.isEmpty(), COMPLAINT);
+            demand(!value.isEmpty(), USAGE_ERROR);
             return value;
         } catch (IOException e) {
-            throw Failure.badArguments(COMPLAINT);
+            throw Failure.badArguments(USAGE_ERROR);
         }
     }
 

@@ -67,7 +67,7 @@ public final class EndpointHealthCommand extends Subcommand {
         long start = System.nanoTime();
         String error = "";
         try (EtcdConnection wire = session.connect(List.of(endpoint))) {
-            error = wire.read(this::complaint);
+            error = wire.read(this::healthError);
         } catch (StatusRuntimeException e) {
             // permission denied also proves that the server can commit
             String text = Failures.text(e);
@@ -76,7 +76,7 @@ public final class EndpointHealthCommand extends Subcommand {
         return new EndpointHealth(endpoint, error.isEmpty(), Duration.ofNanos(System.nanoTime() - start), error);
     }
 
-    private String complaint(Channel channel) {
+    private String healthError(Channel channel) {
         var _ = kv(channel)
                 .range(RangeRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("health"))

@@ -13,7 +13,7 @@ class LogFilesTest {
     @Test
     void aContainersLogIsRemovedWithItsRotatedFiles(@TempDir Path folder) throws IOException {
         for (String name : List.of("1.log", "1.log.20260102-030405", "1.log.20260102-040506", "11.log", "2.log")) {
-            Files.writeString(folder.resolve(name), "said\n");
+            Files.writeString(folder.resolve(name), "output\n");
         }
         Path log = folder.resolve("1.log");
         assertThat(LogFiles.rotated(log))
