@@ -10,7 +10,7 @@ import java.util.Set;
  *
  * @param nodesWithPod the nodes that run a Traefik pod
  * @param hasOtherIngressClass true if another ingress controller is installed
- * @param id a part of names that must not match those in routes stored by earlier releases; tenants could not know it in advance
+ * @param id a part of names that must not match those in stored routes; tenants could not know it in advance
  * @param hasTcpRouteOnMetrics true if an IngressRouteTCP outside Traefik's namespace names the entry point {@code metrics}
  */
 record ClusterState(

@@ -31,7 +31,7 @@ final class InstallConfiguration {
     private final boolean hasOwnFileProvider;
     private final @Nullable InternalEntryPoints internal;
 
-    InstallConfiguration(Values values, List<EntryPoint> entryPoints, boolean trustsBackends, ClusterState site) {
+    InstallConfiguration(Values values, List<EntryPoint> entryPoints, ClusterState site) {
         this.values = values;
         this.entryPoints = entryPoints;
         boolean isOnHostNetwork = values.at("hostNetwork").flag(false);
@@ -62,7 +62,7 @@ final class InstallConfiguration {
         if (TraefikRbac.isNamespaced(values)) {
             limitProvidersToNamespaces();
         }
-        addDefaults(trustsBackends);
+        addDefaults();
         boolean isVersion2 = values.at("image").at("tag").text("").matches("v?2\\..*");
         internal = hasConfigFile || isVersion2
                 ? null
@@ -161,15 +161,12 @@ final class InstallConfiguration {
     }
 
     /** Adds Kvorum's default options. The reasons for these defaults are in docs/decisions/traefik.md. */
-    private void addDefaults(boolean trustsBackends) {
+    private void addDefaults() {
         arguments.addIfAbsent("log.level", "INFO");
         arguments.addIfAbsent("global.checkNewVersion", false);
         arguments.addIfAbsent("global.sendAnonymousUsage", false);
         arguments.addIfAbsent("serversTransport.forwardingTimeouts.dialTimeout", "3s");
         arguments.addIfAbsent("serversTransport.forwardingTimeouts.idleConnTimeout", "1s");
-        if (trustsBackends) {
-            arguments.addIfAbsent("serversTransport.insecureSkipVerify", true);
-        }
         if (hasFileContent) {
             arguments.addIfAbsent("providers.file.directory", Volumes.fileProviderDirectory(values));
         } else if (!hasOwnFileProvider) {

@@ -29,10 +29,7 @@ final class Installation {
     private static final String RECORD_NAME = "traefik-release";
     private static final String RECORD =
             Manifest.of("v1", "Secret", RECORD_NAME).path();
-    /**
-     * The objects that show who installed the cluster's Traefik. The nginx ingress had these objects too, but did not record them in a
-     * Secret.
-     */
+    /** The objects that show who installed the cluster's Traefik. */
     private static final List<String> MAIN_OBJECTS = Stream.of(
                     Manifest.of("apps/v1", "Deployment", Names.TRAEFIK),
                     Manifest.of("apps/v1", "DaemonSet", Names.TRAEFIK),
@@ -79,8 +76,9 @@ final class Installation {
         return MAIN_OBJECTS.stream().flatMap(path -> api.findAt(path).stream());
     }
 
-    Optional<AcceptedValues> acceptedValues() {
-        return recorded("values").map(AcceptedValues::ofJson);
+    /** Returns the values that Traefik runs with. They stay in force while the HelmChartConfig is rejected. */
+    Optional<ObjectNode> acceptedValues() {
+        return recorded("values").map(stored -> stored.path("values") instanceof ObjectNode values ? values : Json.object());
     }
 
     private Optional<JsonNode> recorded(String key) {
@@ -140,12 +138,8 @@ final class Installation {
                         && Objects.requireNonNullElse(status.getReason(), "").isEmpty());
     }
 
-    /**
-     * Applies the objects that have changed or are missing, and deletes those that the release no longer has.
-     *
-     * @param isDeferred selects objects that stay as they are for now
-     */
-    void apply(AcceptedValues values, List<Manifest> manifests, Predicate<Manifest> isDeferred) {
+    /** Applies the objects that have changed or are missing, and deletes those that the release no longer has. */
+    void apply(ObjectNode values, List<Manifest> manifests) {
         SortedSet<String> wanted = new TreeSet<>();
         manifests.stream()
                 .filter(manifest -> !manifest.kind().equals(CLAIM))
@@ -153,7 +147,7 @@ final class Installation {
         SortedSet<String> known = recordedPaths();
         known.addAll(wanted);
         record(values, known);
-        manifests.stream().filter(isDeferred.negate()).forEach(this::apply);
+        manifests.forEach(this::apply);
         known.removeAll(wanted);
         known.forEach(this::delete);
         record(values, wanted);
@@ -173,13 +167,18 @@ final class Installation {
         }
     }
 
-    private void record(AcceptedValues values, SortedSet<String> paths) {
+    private void record(ObjectNode values, SortedSet<String> paths) {
         Manifest secret = Manifest.of("v1", "Secret", RECORD_NAME);
         secret.object()
                 .putObject("data")
-                .put("values", values.toJson().toString().getBytes(StandardCharsets.UTF_8))
+                .put("values", storedForm(values).toString().getBytes(StandardCharsets.UTF_8))
                 .put("objects", Json.text(paths).getBytes(StandardCharsets.UTF_8));
         apply(secret);
+    }
+
+    /** Release 1.1.0 ignores some values unless {@code defersObjects} is false. */
+    static ObjectNode storedForm(ObjectNode values) {
+        return Json.object().put("defersObjects", false).set("values", values);
     }
 
     void remove() {

@@ -20,10 +20,7 @@ final class Names {
 
     private Names() {}
 
-    /**
-     * Returns the labels of Traefik's pods. They omit {@link #MANAGER_LABEL}, because the anti-affinity of the nginx pods that Traefik
-     * replaces selects that label.
-     */
+    /** Returns the labels of Traefik's pods. */
     static ObjectNode podLabels() {
         return Json.object().put(NAME_LABEL, TRAEFIK).put(INSTANCE_LABEL, INSTANCE);
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The objects rendered from a set of values, in the order in which they are applied. */
 record Release(List<Manifest> manifests, UnappliedValues unapplied, boolean hasGatewayApi) {
@@ -12,10 +13,10 @@ record Release(List<Manifest> manifests, UnappliedValues unapplied, boolean hasG
     }
 
     /** @throws InvalidValues if a value has the wrong type */
-    static Release of(AcceptedValues accepted, ClusterState site) {
-        var values = new Values(Templates.expand(accepted.effective()));
+    static Release of(ObjectNode given, ClusterState site) {
+        var values = new Values(Templates.expand(given.deepCopy()));
         List<EntryPoint> entryPoints = EntryPoint.all(values.at("ports"));
-        var configuration = new InstallConfiguration(values, entryPoints, accepted.isUpgraded(), site);
+        var configuration = new InstallConfiguration(values, entryPoints, site);
         var placement = new Placement(values, configuration.hasAcme(), site.trust());
         Optional<Manifest> service = Services.main(values.at("service"), entryPoints, placement);
         boolean isBalanced =

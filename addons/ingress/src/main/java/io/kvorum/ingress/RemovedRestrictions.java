@@ -6,6 +6,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Finds the restrictions that an update of the values removes. Every removed value counts, unless it is known not to restrict access, or
@@ -38,8 +39,8 @@ final class RemovedRestrictions {
     }
 
     /** Returns the names of the restricting values that the update no longer has. */
-    List<String> since(AcceptedValues previous) {
-        return new Values(previous.effective())
+    List<String> since(ObjectNode previous) {
+        return new Values(previous)
                 .unread().stream()
                         .flatMap(value -> ARGUMENT_LISTS.contains(value.name())
                                 ? removedArguments(value)
@@ -59,7 +60,7 @@ final class RemovedRestrictions {
         var before = new Arguments();
         before.addLiterally(list, false);
         var after = new Arguments();
-        after.addLiterally(new Values(update.values().values()).at(list.key()), false);
+        after.addLiterally(new Values(update.values()).at(list.key()), false);
         return before.commandLine().stream()
                 .filter(word -> !remaining.contains(word.toLowerCase(Locale.ROOT)))
                 .map(word -> word.substring(2))
@@ -70,7 +71,7 @@ final class RemovedRestrictions {
     }
 
     private boolean isRemovedRestriction(Values before) {
-        Values after = new Values(update.values().values());
+        Values after = new Values(update.values());
         for (String key : before.path()) {
             after = after.at(key);
         }
@@ -92,14 +93,14 @@ final class RemovedRestrictions {
     }
 
     private boolean changesObjectsIfRestored(Values value) {
-        ObjectNode restored = update.values().values().deepCopy();
+        ObjectNode restored = update.values().deepCopy();
         ObjectNode section = restored;
         for (String key : value.path().subList(0, value.path().size() - 1)) {
             section = section.get(key) instanceof ObjectNode inner ? inner : section.putObject(key);
         }
         section.set(value.key(), value.peek());
         try {
-            return !Release.of(update.values().changedTo(restored), site)
+            return !Release.of(restored, site)
                     .manifests()
                     .equals(update.release().manifests());
         } catch (InvalidValues e) { // the update also removes what the value applied to, such as an entry point

@@ -37,11 +37,10 @@ final class Routing {
         if (configuration.servesOwnRoutes()) {
             Manifest startup = routing.route(
                     "traefik-startup-" + site.id(), "Path(`" + Workload.STARTUP_PATH + "`)", "ping@internal");
-            // the entry point traefik stays, for the pods of an earlier release
             configuration
                     .internalEntryPoints()
                     .ifPresent(
-                            internal -> startup.spec().withArray("/entryPoints").add(internal.probes()));
+                            internal -> startup.spec().putArray("entryPoints").add(internal.probes()));
         }
         values.at("ingressRoute").children().forEach(routing::addOptionalRoute);
         routing.addEach("tlsOptions", "TLSOption");

@@ -18,7 +18,7 @@ import io.kvorum.client.objects.PodState;
 import io.kvorum.client.objects.TrustedPlacement;
 import io.kvorum.client.reconcile.ControlLoop;
 import io.kvorum.client.reconcile.Result;
-import io.kvorum.model.task.FailureLog;
+import io.kvorum.ingress.migration.NginxObjects;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -39,12 +39,8 @@ public final class TraefikController implements AutoCloseable {
     /** The name for {@code --disable}. */
     public static final String NAME = Names.TRAEFIK;
 
-    private static final Logger LOG = LoggerFactory.getLogger(TraefikController.class);
-    private static final String STALLED =
-            "Traefik is not ready on all nodes, and nginx does not apply route changes on the others; check the Traefik pods and the events of its HelmChartConfig in kube-system";
     private static final Duration UNTIL_SERVED = Duration.ofMillis(200);
     private static final Duration DURING_ROLLOUT = Duration.ofSeconds(10);
-    private static final Duration DURING_UPGRADE = Duration.ofSeconds(2);
     /** The polling interval for Secrets with values. Watching all Secrets would use too much memory. */
     private static final Duration SECRET_POLL = Duration.ofSeconds(15);
     /** The interval of the periodic reconciliation that recreates deleted objects. */
@@ -64,7 +60,6 @@ public final class TraefikController implements AutoCloseable {
     private final TrustedPlacement.Leader leader;
     private final RolloutMonitor rollout;
     private final Installation installation;
-    private final NginxUpgrade upgrade;
     private final CrdInstaller traefikKinds;
     private final CrdInstaller gatewayKinds;
     private final Informer<Node> nodes;
@@ -76,7 +71,6 @@ public final class TraefikController implements AutoCloseable {
     private final EventRecorder events;
     private final ValuesReview review;
     private final ControlLoop loop;
-    private final FailureLog stalls = new FailureLog(LOG);
     private long pauseEndNanos = System.nanoTime();
 
     public TraefikController(
@@ -88,7 +82,6 @@ public final class TraefikController implements AutoCloseable {
         this.api = new ObjectApi(client);
         this.hasServiceLb = hasServiceLb;
         this.installation = new Installation(api);
-        this.upgrade = new NginxUpgrade(api, System::nanoTime);
         this.traefikKinds = CrdInstaller.ofTraefik(api);
         this.gatewayKinds = CrdInstaller.ofGatewayApi(api);
         this.events = new EventRecorder(api, "traefik-controller", leader.name(), clock);
@@ -115,7 +108,7 @@ public final class TraefikController implements AutoCloseable {
                 .onChange((before, after) -> enqueueIf(true));
     }
 
-    /** True if the cluster has the packaged ingress, of this or an earlier release. */
+    /** True if the cluster has the packaged ingress. */
     public static boolean isInstalled(KubernetesClient client) {
         return new Installation(new ObjectApi(client)).exists();
     }
@@ -126,10 +119,7 @@ public final class TraefikController implements AutoCloseable {
         var loop = new ControlLoop("traefik-removal", 1, _ -> {
             new Installation(api).remove();
             ProblemReport.clearAll(api);
-            var upgrade = new NginxUpgrade(api, System::nanoTime);
-            if (upgrade.isPending()) {
-                upgrade.removeNginx();
-            }
+            NginxObjects.remove(api);
             CrdInstaller.ofTraefik(api).release();
             return Result.done();
         });
@@ -143,12 +133,11 @@ public final class TraefikController implements AutoCloseable {
         loop.enqueue(Names.KEY);
     }
 
-    static boolean isTraefik(Pod pod) {
+    private static boolean isTraefik(Pod pod) {
         Map<String, String> labels = pod.getMetadata().getLabels();
         return Names.NAMESPACE.equals(pod.getMetadata().getNamespace())
                 && LabelSelectors.matches(
-                        Map.of(Names.NAME_LABEL, Names.TRAEFIK, Names.INSTANCE_LABEL, Names.INSTANCE), labels)
-                && !labels.containsKey(Names.MANAGER_LABEL);
+                        Map.of(Names.NAME_LABEL, Names.TRAEFIK, Names.INSTANCE_LABEL, Names.INSTANCE), labels);
     }
 
     private static boolean isSameForPlacement(@Nullable Node before, @Nullable Node after) {
@@ -185,10 +174,7 @@ public final class TraefikController implements AutoCloseable {
         }
         watchConfiguration();
         traefikKinds.ensure();
-        boolean isUpgrading = upgrade.isPending();
-        if (isUpgrading && !upgrade.releaseDeployment()) {
-            return Result.again(UNTIL_SERVED);
-        }
+        NginxObjects.remove(api);
         Optional<HelmChartConfig> config = api.find(HelmChartConfig.class, Names.KEY);
         ClusterState site = site(system.get());
         deleteUntrustedPods();
@@ -196,28 +182,16 @@ public final class TraefikController implements AutoCloseable {
                 + PAUSE_PER_NODE.toNanos() * Math.min(site.nodes().size(), MAX_PAUSE_NODES);
         Optional<ValuesReview.Choice> chosen;
         try {
-            chosen = review.choose(config, site, isUpgrading);
-            chosen.ifPresent(choice -> install(choice, isUpgrading));
+            chosen = review.choose(config, site);
+            chosen.ifPresent(this::install);
         } catch (Installation.NotServedYet e) {
             return Result.again(UNTIL_SERVED);
         }
-        if (isUpgrading) {
-            reportStalledUpgrade();
-            return Result.again(DURING_UPGRADE);
-        }
-        stalls.succeeded(NAME).log("the upgrade from nginx to Traefik is complete");
         // values may be rejected only because a kind or a Secret does not exist yet
         if (rollout.check(config) || chosen.isEmpty()) {
             return Result.again(DURING_ROLLOUT);
         }
         return Result.again(config.filter(HelmChartConfig::readsSecrets).isPresent() ? SECRET_POLL : RESYNC);
-    }
-
-    private void reportStalledUpgrade() {
-        if (upgrade.isStallReportDue()) {
-            stalls.failed(NAME).log(STALLED);
-            api.find(Service.class, Names.KEY).ifPresent(service -> events.warning(service, "UpgradeStalled", STALLED));
-        }
     }
 
     private void watchConfiguration() {
@@ -264,25 +238,11 @@ public final class TraefikController implements AutoCloseable {
                 ObjectLocator.byDiscovery(api));
     }
 
-    private void install(ValuesReview.Choice choice, boolean isUpgrading) {
-        AcceptedValues values = choice.values();
-        Release release = choice.release();
-        if (release.hasGatewayApi()) {
+    private void install(ValuesReview.Choice choice) {
+        if (choice.release().hasGatewayApi()) {
             gatewayKinds.ensure();
         }
-        if (!isUpgrading) {
-            installation.apply(values, release.manifests(), _ -> false);
-            return;
-        }
-        upgrade.route(pods.inNamespace(Names.NAMESPACE));
-        boolean holdsService = upgrade.holdsService();
-        installation.apply(
-                values,
-                release.manifests(),
-                manifest -> holdsService && manifest.kind().equals("Service"));
-        if (upgrade.isDrained(!holdsService && upgrade.isTraefikAvailable())) {
-            upgrade.removeNginx();
-        }
+        installation.apply(choice.values(), choice.release().manifests());
     }
 
     @Override

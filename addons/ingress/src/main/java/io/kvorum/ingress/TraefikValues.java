@@ -26,7 +26,7 @@ public final class TraefikValues {
         }
         List<Finding> findings = new ArrayList<>();
         try {
-            var values = new AcceptedValues(HelmChartConfig.inlineValues(manifest.path("spec")), false, false);
+            var values = HelmChartConfig.inlineValues(manifest.path("spec"));
             UnappliedValues unapplied = Release.of(values, EMPTY_CLUSTER).unapplied();
             unapplied.rejectRestricting();
             unapplied.warnings().forEach(warning -> findings.add(new Finding(false, warning)));

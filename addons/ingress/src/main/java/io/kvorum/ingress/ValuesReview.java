@@ -40,8 +40,8 @@ final class ValuesReview {
     }
 
     /** Values and the objects that they describe. */
-    record Choice(AcceptedValues values, Release release) {
-        static Choice of(AcceptedValues values, ClusterState site) {
+    record Choice(ObjectNode values, Release release) {
+        static Choice of(ObjectNode values, ClusterState site) {
             return new Choice(values, Release.of(values, site));
         }
     }
@@ -50,42 +50,35 @@ final class ValuesReview {
      * Returns the configured values if they can be applied, or else the previous values. If neither is available, Traefik is not
      * installed.
      */
-    Optional<Choice> choose(Optional<HelmChartConfig> config, ClusterState site, boolean isUpgrading) {
-        Optional<AcceptedValues> previous = installation.acceptedValues();
+    Optional<Choice> choose(Optional<HelmChartConfig> config, ClusterState site) {
+        Optional<ObjectNode> previous = installation.acceptedValues();
         if (config.isEmpty() && previous.isPresent() && !isConfigurationServed()) {
             return previous.flatMap(values -> ifRendered(values, site));
         }
-        Optional<ObjectNode> readable = Optional.empty();
         try {
-            ObjectNode given = config.map(object -> object.chartValues(api)).orElseGet(Json::object);
-            readable = Optional.of(given);
-            AcceptedValues values = previous.map(accepted -> accepted.changedTo(given))
-                    .orElseGet(() -> new AcceptedValues(given, isUpgrading, isUpgrading));
+            ObjectNode values = config.map(object -> object.chartValues(api)).orElseGet(Json::object);
             Choice choice = Choice.of(values, site);
-            if (!previous.equals(Optional.of(values))) {
+            // Compares the text, because a number has another node type after it has been stored.
+            if (!previous.map(ObjectNode::toString).equals(Optional.of(values.toString()))) {
                 Optional<String> reason = previous.flatMap(accepted -> reasonToHoldBack(accepted, choice, site));
                 if (reason.isPresent()) {
-                    reportNotApplied(config, "ValuesHeldBack", reason.get(), outcome(true, isUpgrading));
+                    reportNotApplied(config, "ValuesHeldBack", reason.get(), true);
                     return previous.flatMap(accepted -> ifRendered(accepted, site));
                 }
-                validate(choice.release(), values);
+                validate(choice.release());
             }
-            report(config, "UnsupportedValues", remarks(choice.release(), values));
+            report(config, "UnsupportedValues", String.join("; ", choice.release().unapplied().warnings()));
             ProblemReport.VALUES.clear(api);
             return Optional.of(choice);
         } catch (InvalidValues e) {
             // unreadable values may restrict access, so they are never replaced by the defaults
-            Optional<Choice> fallback = previous.isEmpty() && isUpgrading
-                    ? readable.flatMap(given -> ifValid(AcceptedValues.asNginxReadThem(given), site))
-                    : previous.flatMap(values -> ifRendered(values, site));
-            String outcome = outcome(fallback.isPresent() || previous.isPresent(), isUpgrading);
-            reportNotApplied(config, "ValuesRejected", String.valueOf(e.getMessage()), outcome);
-            return fallback;
+            reportNotApplied(config, "ValuesRejected", String.valueOf(e.getMessage()), previous.isPresent());
+            return previous.flatMap(values -> ifRendered(values, site));
         }
     }
 
     /** An unknown key may be a misspelling of the restriction that the update removes. */
-    private static Optional<String> reasonToHoldBack(AcceptedValues previous, Choice update, ClusterState site) {
+    private static Optional<String> reasonToHoldBack(ObjectNode previous, Choice update, ClusterState site) {
         UnappliedValues unapplied = update.release().unapplied();
         List<String> removed =
                 unapplied.unknown().isEmpty() ? List.of() : new RemovedRestrictions(update, site).since(previous);
@@ -96,19 +89,12 @@ final class ValuesReview {
     }
 
     /** Empty if only another release can read the values. Traefik's objects then remain as they are. */
-    private static Optional<Choice> ifRendered(AcceptedValues values, ClusterState site) {
+    private static Optional<Choice> ifRendered(ObjectNode values, ClusterState site) {
         try {
             return Optional.of(Choice.of(values, site));
         } catch (InvalidValues e) {
             return Optional.empty();
         }
-    }
-
-    private static String outcome(boolean hasFallback, boolean isUpgrading) {
-        if (hasFallback) {
-            return "the previous configuration stays";
-        }
-        return isUpgrading ? "nginx keeps serving its last routes" : "Traefik is not installed";
     }
 
     /**
@@ -120,38 +106,17 @@ final class ValuesReview {
                 .isPresent();
     }
 
-    private Optional<Choice> ifValid(AcceptedValues values, ClusterState site) {
-        try {
-            Choice choice = Choice.of(values, site);
-            validate(choice.release(), values);
-            return Optional.of(choice);
-        } catch (InvalidValues e) {
-            return Optional.empty();
-        }
-    }
-
-    private void validate(Release release, AcceptedValues values) {
+    private void validate(Release release) {
         if (release.hasGatewayApi()) {
             gatewayKinds.ensure();
         }
-        // nginx also ignored unsupported values that restrict access, so the upgrade allows no new access
-        if (!values.keepsPlacement()) {
-            release.unapplied().rejectRestricting();
-        }
+        release.unapplied().rejectRestricting();
         installation.validate(release.manifests());
     }
 
-    private static String remarks(Release release, AcceptedValues values) {
-        List<String> remarks = new ArrayList<>(release.unapplied().warnings());
-        if (!values.deferred().isEmpty()) {
-            remarks.add("values that an earlier release ignored take effect at the next change of any value: "
-                    + String.join(", ", values.deferred()));
-        }
-        return String.join("; ", remarks);
-    }
-
     /** The status omits the cause, which may quote a value. */
-    private void reportNotApplied(Optional<HelmChartConfig> config, String reason, String cause, String outcome) {
+    private void reportNotApplied(Optional<HelmChartConfig> config, String reason, String cause, boolean hasPrevious) {
+        String outcome = hasPrevious ? "the previous configuration stays" : "Traefik is not installed";
         report(config, reason, "%s; %s until the values are corrected".formatted(cause, outcome));
         ProblemReport.VALUES.publish(
                 api,

@@ -41,7 +41,7 @@ class ReleaseTest {
         server.getMetadata().getLabels().put("node-role.kubernetes.io/control-plane", "true");
         List<Node> nodes = Stream.concat(Stream.of(server), Stream.of(agents)).toList();
         return Release.of(
-                new AcceptedValues(JsonTrees.ofYaml(values), false, false),
+                JsonTrees.ofYaml(values),
                 new ClusterState(
                         nodes,
                         Set.of("a"),
@@ -58,7 +58,7 @@ class ReleaseTest {
     }
 
     private static Release release(String values) {
-        return Release.of(new AcceptedValues(JsonTrees.ofYaml(values), false, false), SITE);
+        return Release.of(JsonTrees.ofYaml(values), SITE);
     }
 
     private static JsonNode object(Release release, String title) {
@@ -183,7 +183,7 @@ class ReleaseTest {
                 node("server", "{taints: [{key: CriticalAddonsOnly, effect: NoExecute}]}"));
 
         assertThat(replicas(
-                        Release.of(new AcceptedValues(Json.object(), false, false), upgraded(nodes, Set.of("with")))))
+                        Release.of(Json.object(), upgraded(nodes, Set.of("with")))))
                 .isEqualTo(2);
     }
 
@@ -325,21 +325,6 @@ class ReleaseTest {
                         .at("/spec/strategy/rollingUpdate/maxSurge")
                         .asInt())
                 .isZero();
-    }
-
-    @Test
-    void anUpgradeKeepsPlacementUntilTheValuesChange() {
-        var upgraded = new AcceptedValues(JsonTrees.ofYaml("deployment: {replicas: 1}"), true, true);
-        AcceptedValues stored =
-                AcceptedValues.ofJson(Json.parse(upgraded.toJson().toString()));
-
-        Release same = Release.of(stored.changedTo(JsonTrees.ofYaml("deployment: {replicas: 1}")), SITE);
-        Release changed = Release.of(stored.changedTo(JsonTrees.ofYaml("deployment: {replicas: 3}")), SITE);
-
-        assertThat(trafficPolicy(same)).isEqualTo("Local");
-        assertThat(replicas(changed)).isEqualTo(3);
-        assertThat(arguments(changed)).contains("--serversTransport.insecureSkipVerify=true");
-        assertThat(arguments(release(""))).noneMatch(word -> word.contains("insecureSkipVerify"));
     }
 
     @Test

@@ -14,7 +14,13 @@ import io.kvorum.http.Exchange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
+import java.util.Base64;
 import java.util.List;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.kvorum.ingress.migration.NginxObjects;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Updates of the values, rollouts and the upgrade from nginx, against an in-memory API that accepts every dry run. */
+/** Updates of the values, rollouts and the removal of nginx, against an in-memory API that accepts every dry run. */
 @Timeout(60)
 class UpgradeTest {
     private static final ClusterState SITE = ReleaseTest.upgraded(List.of(), Set.of());
@@ -68,12 +74,6 @@ class UpgradeTest {
                 """.formatted(spec), HelmChartConfig.class);
     }
 
-    private Optional<ValuesReview.Choice> choose(String spec) {
-        return new ValuesReview(api, new Installation(api), CrdInstaller.ofGatewayApi(api), events, System::nanoTime)
-                .choose(Optional.of(config(spec)), SITE, true);
-    }
-
-    /** Stores values as a release without deferred keys did. */
     private void storeAccepted(String values) {
         byte[] stored =
                 Json.object().set("values", JsonTrees.ofYaml(values)).toString().getBytes(StandardCharsets.UTF_8);
@@ -85,12 +85,12 @@ class UpgradeTest {
     }
 
     private Optional<ValuesReview.Choice> update(String values) {
+        return choose(Json.object().put("valuesContent", values).toString());
+    }
+
+    private Optional<ValuesReview.Choice> choose(String spec) {
         return new ValuesReview(api, new Installation(api), CrdInstaller.ofGatewayApi(api), events, System::nanoTime)
-                .choose(
-                        Optional.of(config(
-                                Json.object().put("valuesContent", values).toString())),
-                        SITE,
-                        false);
+                .choose(Optional.of(config(spec)), SITE);
     }
 
     private String statusProblem() {
@@ -121,7 +121,7 @@ class UpgradeTest {
     void anUpdateWithUnknownKeysCannotRemoveARestriction(String before, String after) {
         storeAccepted(before);
 
-        assertThat(update(after).orElseThrow().values().values()).isEqualTo(JsonTrees.ofYaml(before));
+        assertThat(update(after).orElseThrow().values()).isEqualTo(JsonTrees.ofYaml(before));
         assertThat(statusProblem()).contains("ValuesHeldBack", "the previous configuration stays");
         eventually(() ->
                 assertThat(messages()).singleElement().asString().startsWith("ValuesHeldBack: the update removes "));
@@ -139,7 +139,7 @@ class UpgradeTest {
     void otherUpdatesAreApplied(String before, String after) {
         storeAccepted(before);
 
-        assertThat(update(after).orElseThrow().values().values()).isEqualTo(JsonTrees.ofYaml(after));
+        assertThat(update(after).orElseThrow().values()).isEqualTo(JsonTrees.ofYaml(after));
     }
 
     @Test
@@ -154,46 +154,17 @@ class UpgradeTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "ports: {web: false}",
-                "podSecurityPolicy: {enabled: true}",
-                "autoscaling: {enabled: maybe}",
-                "{service: {additionalServices: {lan: {type: NodePort}}}, ports: {traefik: {expose: {lan: true}}}}"
-            })
-    void valuesThatAnEarlierReleaseIgnoredChangeNoObject(String values) {
-        storeAccepted(values);
-
-        assertThat(update(values).orElseThrow().release().manifests())
-                .isEqualTo(Release.of(new AcceptedValues(Json.object(), false, false), SITE)
-                        .manifests());
-        eventually(() -> assertThat(messages()).singleElement().asString().startsWith("UnsupportedValues: "));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
                 "{valuesContent: 'service: {loadBalancerSourceRanges: [10.0.0.0/8'}",
                 "{valuesSecrets: [{name: missing, keys: [values.yaml]}]}"
             })
-    void unreadableValuesKeepNginxRunning(String spec) {
+    void unreadableValuesAreNotReplacedByTheDefaults(String spec) {
         assertThat(choose(spec)).isEmpty();
 
         eventually(() -> assertThat(messages())
                 .singleElement()
                 .asString()
                 .startsWith("ValuesRejected: ")
-                .contains("nginx keeps serving its last routes"));
-    }
-
-    @Test
-    void sectionsThatNginxReadApplyWhileAnotherSectionIsInvalid() {
-        Optional<ValuesReview.Choice> choice =
-                choose("{values: {service: {loadBalancerSourceRanges: [10.0.0.0/8]}, volumes: [{name: v, type: x}]}}");
-
-        assertThat(choice.orElseThrow().release().manifests())
-                .filteredOn(manifest -> manifest.kind().equals("Service"))
-                .extracting(manifest ->
-                        manifest.spec().path("loadBalancerSourceRanges").toString())
-                .containsExactly("[\"10.0.0.0/8\"]");
+                .contains("Traefik is not installed"));
     }
 
     @ParameterizedTest
@@ -226,13 +197,31 @@ class UpgradeTest {
     }
 
     @Test
-    void anUpgradeThatDoesNotFinishIsReported() {
-        var nanos = new AtomicLong();
-        var upgrade = new NginxUpgrade(api, nanos::get);
+    void theRecordMakesThePreviousReleaseApplyAllValues() {
+        assertThat(Installation.storedForm(Json.object().put("a", 1))).hasToString("{\"defersObjects\":false,\"values\":{\"a\":1}}");
+    }
 
-        assertThat(upgrade.isStallReportDue()).isFalse();
-        nanos.set(NginxUpgrade.STALL_REPORT_INTERVAL.toNanos());
-        assertThat(upgrade.isStallReportDue()).isTrue();
-        assertThat(upgrade.isStallReportDue()).isFalse();
+    @ParameterizedTest
+    @CsvSource({"app.kubernetes.io/managed-by, 0", "app.kubernetes.io/instance, 1"})
+    void storedNginxObjectsAreRemovedAndTraefikRemains(String selectorLabel, int deployments) {
+        String nginx = "{app.kubernetes.io/name: traefik, app.kubernetes.io/managed-by: kvorum}";
+        create(Secret.class, "ingress-routes", nginx, "");
+        create(Deployment.class, "traefik", nginx, "spec: {selector: {matchLabels: {%s: a}}}".formatted(selectorLabel));
+        create(ReplicaSet.class, "traefik-nginx", nginx, "");
+        create(ReplicaSet.class, "traefik-oldest", "{app.kubernetes.io/name: ingress}", "");
+        create(ReplicaSet.class, "traefik-current", Names.podLabels().toString(), "");
+        create(ReplicaSet.class, "own", "{app.kubernetes.io/name: ingress}", "");
+
+        NginxObjects.remove(api);
+
+        assertThat(client.apps().replicaSets().inNamespace("kube-system").list().getItems())
+                .extracting(set -> set.getMetadata().getName())
+                .containsExactlyInAnyOrder("traefik-current", "own");
+        assertThat(client.apps().deployments().inNamespace("kube-system").list().getItems()).hasSize(deployments);
+        assertThat(client.secrets().inNamespace("kube-system").list().getItems()).isEmpty();
+    }
+
+    private void create(Class<? extends HasMetadata> kind, String name, String labels, String rest) {
+        api.create(Json.read("metadata: {namespace: kube-system, name: %s, labels: %s}\n%s".formatted(name, labels, rest), kind));
     }
 }

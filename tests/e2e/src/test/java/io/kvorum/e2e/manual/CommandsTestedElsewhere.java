@@ -144,7 +144,7 @@ final class CommandsTestedElsewhere {
                 "TraefikIsolationTest sets this label");
         reasons.put(
                 "kubectl annotate namespace kube-system kvorum.io/trusted-placement=true --overwrite",
-                "TraefikUpgradeTest runs it");
+                "TraefikIsolationTest runs it");
         reasons.put(
                 "kubectl annotate node till-1 kvorum.io/servicelb-addresses=100.64.0.0/10,127.0.0.1",
                 "TraefikRoutesTest sets this annotation");

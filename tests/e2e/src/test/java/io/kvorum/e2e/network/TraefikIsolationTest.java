@@ -69,6 +69,13 @@ class TraefikIsolationTest {
         awaitTraefikOn("h1", "h2");
         server.kubectl("label", "node", "h2", TRUSTED + "-");
         awaitTraefikOn("h1");
+
+        server.kubectl("annotate", "namespace", "kube-system", "kvorum.io/trusted-placement-");
+        awaitTraefikOn("h1", "h2");
+        String restrict = "annotate namespace kube-system kvorum.io/trusted-placement=true --overwrite";
+        assertThat(doctor()).contains("kubectl " + restrict);
+        server.kubectl(restrict.split(" "));
+        awaitTraefikOn("h1");
     }
 
     @Test
