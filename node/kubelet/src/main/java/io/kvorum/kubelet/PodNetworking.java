@@ -283,7 +283,6 @@ final class PodNetworking implements AutoCloseable {
     }
 
     private void startDns(ClusterDns dns) throws InterruptedException {
-        dnsScope.detectFallback(proxyClient);
         if (dnsScope.runsServer()) {
             dns.start(standby.isRunning());
         }

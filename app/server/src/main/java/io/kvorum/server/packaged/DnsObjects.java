@@ -34,7 +34,6 @@ final class DnsObjects implements AutoCloseable {
     /** The name in {@code --disable}. */
     static final String NAME = "coredns";
 
-    private static final Duration UPGRADE_CHECK_INTERVAL = Duration.ofSeconds(30);
     static final Map<String, String> LABELS = Map.of("k8s-app", "kube-dns");
     static final String NO_COREFILE =
             "# Kvorum does not read this file. Configure DNS in the ConfigMap coredns-custom.\n";
@@ -60,7 +59,6 @@ final class DnsObjects implements AutoCloseable {
                 return pods.reconcile();
             }
             CoreDnsPods.remove(api);
-            // The pause image is on all nodes; an earlier release runs it after a rollback.
             return config.runsAgent() ? create(api, config.node().pauseImage()) : Result.done();
         });
     }
@@ -80,28 +78,12 @@ final class DnsObjects implements AutoCloseable {
         if (api.find(Deployment.class, BuiltInDns.COREDNS).isPresent()) {
             return Result.done();
         }
-        if (api.client().nodes().list().getItems().stream().anyMatch(DnsObjects::isEarlierServer)) {
-            return Result.again(UPGRADE_CHECK_INTERVAL);
-        }
         api.createIfAbsent(new ConfigMapBuilder()
                 .withMetadata(metadata("true"))
                 .withData(new TreeMap<>(DATA))
                 .build());
         api.createIfAbsent(deployment(image));
         return Result.done();
-    }
-
-    /** Returns true for a server whose DNS server still binds port 53. Its status reports a Deployment without pods as an outage. */
-    private static boolean isEarlierServer(Node node) {
-        List<String> sockets = List.of(node.getMetadata()
-                .getAnnotations()
-                .getOrDefault("kvorum.io/bound-ports", "")
-                .split(","));
-
-        String prefix = "UDP/" + DnsConfig.localAddress(IpFamily.IPV4) + ":";
-        return NodeClaims.isServer(node)
-                && sockets.contains(prefix + 53)
-                && !sockets.contains(prefix + DnsConfig.LOCAL_PORT);
     }
 
     /** Has K3s's selector and container name, so that a manifest for CoreDNS can be applied over it. */

@@ -133,7 +133,7 @@ public final class DeploymentController extends KeyedController {
         return Rollout.isRolling(deployment) ? roll(deployment, current, sets) : recreate(deployment, current, sets);
     }
 
-    /** Also deletes the ReplicaSets that a leader of an earlier release has created. */
+    /** Also deletes the ReplicaSets that remain from a time when the Deployment was not the placeholder. */
     private Result reportBuiltInDns(Deployment deployment) {
         replicaSets.controlledBy(deployment.getMetadata().getUid()).stream()
                 .filter(set ->

@@ -36,27 +36,9 @@ class OwnDnsTest {
 
         restartWithoutCoreDns();
         Await.until("their removal", LIMIT, () -> objects().isBlank());
-        // The Service has the field manager that it had in releases that ignored the flag.
-        server.kubectlWith(SERVICE, "create", "--field-manager=k3s-supervisor", "-f", "-")
-                .expectSuccess();
+        server.kubectlWith(SERVICE, "create", "-f", "-").expectSuccess();
         awaitOwnServer();
         assertThat(onHost("ss", "-lnu")).doesNotContain("169.254.20.10");
-
-        kubectl("label", "pod", "own", "app-");
-        restartWithoutCoreDns();
-        Await.until(
-                "the fallback",
-                LIMIT,
-                () -> onHost(
-                                "timeout",
-                                "2",
-                                "busybox",
-                                "nslookup",
-                                "kubernetes.default.svc.cluster.local",
-                                "10.43.0.10")
-                        .contains("Address: 10.43.0.1\n"));
-        kubectl("label", "pod", "own", "app=dns");
-        awaitOwnServer();
     }
 
     private void restartWithoutCoreDns() {
