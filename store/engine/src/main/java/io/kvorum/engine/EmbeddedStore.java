@@ -1,5 +1,6 @@
 package io.kvorum.engine;
 
+import io.kvorum.engine.entry.MemberQuery;
 import io.kvorum.backend.BackendException;
 import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.engine.entry.ClusterVersion;
@@ -149,11 +150,12 @@ public final class EmbeddedStore implements Store {
                 new LearnerPromoter(log, () -> currentReplica.get().mvcc().members());
         corruptionCheck = new CorruptionCheck(
                 log, maintenance, applier::nameOf, () -> currentReplica.get().sizeBytes());
-        log.answerWith(question -> clusterVersion
-                .answer(question)
-                .or(() -> spaceMaintenance.defragmenter().answer(question))
-                .or(() -> ForwardedRenewals.answer(question, leases::renewInMemory))
-                .orElseGet(() -> corruptionCheck.answer(question)));
+        log.answerWith(query -> switch (MemberQuery.of(query)) {
+            case VERSION -> clusterVersion.answer();
+            case LEASE_RENEWAL -> ForwardedRenewals.answer(query, leases::renewInMemory);
+            case DEFRAGMENTATION -> spaceMaintenance.defragmenter().answer(query);
+            case HASH -> corruptionCheck.answer(query);
+        });
         accounts = new Accounts(currentReplica, proposer, tokens);
         autoCompactor = new AutoCompactor(
                 config.autoCompaction(),
@@ -360,16 +362,11 @@ public final class EmbeddedStore implements Store {
                                 answered(proposer.propose(authCheck.of(new Command.Transact(bounded, rules)), fence)));
     }
 
-    /**
-     * Selects the rules for a transaction. Uses etcd's rules only where they make a difference, because members that run the first
-     * Kvorum release do not support them.
-     */
-    private TxnRules rulesFor(Operation.Txn txn) {
+    /** Names etcd's rules in an entry only where they make a difference, so that other entries keep their shorter format. */
+    private static TxnRules rulesFor(Operation.Txn txn) {
         boolean isDifferent = TxnRules.FIRST.violation(txn).isPresent()
                 && TxnRules.ETCD.violation(txn).isEmpty();
-        return isDifferent && clusterVersion.isSupportedByAll(ClusterVersion.ETCD_TXN_RULES)
-                ? TxnRules.ETCD
-                : TxnRules.FIRST;
+        return isDifferent ? TxnRules.ETCD : TxnRules.FIRST;
     }
 
     private static Revisioned<OperationResult.OfTxn> answered(Applied applied) {

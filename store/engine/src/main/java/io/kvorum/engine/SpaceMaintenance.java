@@ -65,7 +65,7 @@ public final class SpaceMaintenance implements AutoCloseable {
 
     private Bytes ask(MemberId member, Bytes query) {
         return member.equals(log.self())
-                ? defragmenter.answer(query).orElseThrow()
+                ? defragmenter.answer(query)
                 : log.ask(member, query, QUERY_TIMEOUT);
     }
 

@@ -16,7 +16,7 @@ final class FollowerReads {
 
     private FollowerReads() {}
 
-    /** Adds the sender's term as a request context, which earlier releases ignore. */
+    /** Adds the sender's term as a request context. */
     static ReadIndexRequest withTerm(ReadIndexRequest request, long term) {
         return request.toBuilder().addEntries(context(term)).build();
     }

@@ -56,17 +56,9 @@ public final class DefragmentationCoordinator {
         }
     }
 
-    /**
-     * Returns the defragmentation state of a member. A member that runs an earlier release cannot report its health, so it blocks
-     * automatic defragmentation until it is upgraded.
-     */
     private State stateOf(MemberId member, long term, long minIndex) {
         try {
-            Bytes answer = ask.apply(member, MemberDefragmenter.query(term, false));
-            if (answer.isEmpty()) {
-                return State.BLOCKING;
-            }
-            var in = new ByteReader(answer);
+            var in = new ByteReader(ask.apply(member, MemberDefragmenter.query(term, false)));
             State state = State.of(in.number());
             return in.number() >= minIndex ? state : State.BLOCKING;
         } catch (LogUnavailable e) {

@@ -1,5 +1,6 @@
 package io.kvorum.engine.defrag;
 
+import io.kvorum.engine.entry.MemberQuery;
 import io.kvorum.engine.entry.ByteReader;
 import io.kvorum.engine.entry.ByteWriter;
 import io.kvorum.model.Bytes;
@@ -18,12 +19,6 @@ import org.slf4j.LoggerFactory;
 /** Tells the leader whether this member needs defragmentation, and runs it when the leader requests it. Thread-safe. */
 public final class MemberDefragmenter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberDefragmenter.class);
-
-    /**
-     * The number that identifies a defragmentation query; the two higher numbers identify other queries. Earlier releases treat this
-     * number as a future revision and send an empty response.
-     */
-    private static final long QUERY = Long.MAX_VALUE - 2;
 
     private static final long MIN_FREE_BYTES = 64L << 20;
     /** The minimum time between two attempts, which limits the writes to flash storage. */
@@ -80,25 +75,18 @@ public final class MemberDefragmenter implements AutoCloseable {
 
     /** @param isStart true to also start the defragmentation, if the member still needs it */
     static Bytes query(long term, boolean isStart) {
-        var query = new ByteWriter(32);
-        query.number(QUERY);
-        query.number(term);
-        query.number(isStart ? 1 : 0);
-        return query.toBytes();
+        return MemberQuery.DEFRAGMENTATION.with(term, isStart ? 1 : 0);
     }
 
-    /** Responds with the state and the applied index. Returns empty for another type of query. */
-    public Optional<Bytes> answer(Bytes query) {
-        var in = new ByteReader(query);
-        if (in.number() != QUERY) {
-            return Optional.empty();
-        }
+    /** Responds with the state and the applied index. */
+    public Bytes answer(Bytes query) {
+        ByteReader in = MemberQuery.arguments(query);
         long term = in.number();
         boolean isStart = in.number() != 0;
         var answer = new ByteWriter(16);
         answer.number(handle(term, isStart).code);
         answer.number(file.appliedIndex());
-        return Optional.of(answer.toBytes());
+        return answer.toBytes();
     }
 
     /**

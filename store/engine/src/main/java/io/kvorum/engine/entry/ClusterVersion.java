@@ -33,12 +33,6 @@ public final class ClusterVersion implements AutoCloseable {
     static final long SUPPORTED = ENTRY_CHECKSUMS;
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterVersion.class);
-    /**
-     * The number that identifies a version query. A member of version 1 treats this number as a future revision and sends an empty
-     * response. Later members respond with their version minus one.
-     */
-    private static final long QUESTION = Long.MAX_VALUE;
-
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
@@ -46,12 +40,6 @@ public final class ClusterVersion implements AutoCloseable {
     private final LongSupplier recorded;
     private final LongConsumer raise;
     private final BackgroundTask task;
-    /**
-     * The lowest version that a member reported. Members of versions 1 and 2 ignore the version recorded in the log, so they may still
-     * run after that version was raised.
-     */
-    private volatile long reported = FIRST;
-
     private volatile BooleanSupplier isHeld = () -> false;
 
     /**
@@ -84,33 +72,28 @@ public final class ClusterVersion implements AutoCloseable {
     }
 
     static OptionalLong ask(UnaryOperator<Bytes> member) {
-        var question = new ByteWriter(16);
-        question.number(QUESTION);
         try {
-            Bytes answer = member.apply(question.toBytes());
-            return OptionalLong.of(answer.isEmpty() ? FIRST : new ByteReader(answer).number() + 1);
+            Bytes answer = member.apply(MemberQuery.VERSION.with());
+            return OptionalLong.of(new ByteReader(answer).number() + 1);
         } catch (LogUnavailable _) {
             return OptionalLong.empty();
         }
     }
 
-    /** Responds to a version query. Returns empty for another type of query. */
-    public Optional<Bytes> answer(Bytes question) {
-        if (new ByteReader(question).number() != QUESTION) {
-            return Optional.empty();
-        }
+    /** Responds to a version query, with the version minus one. */
+    public Bytes answer() {
         var answer = new ByteWriter(16);
         answer.number(offered() - 1);
-        return Optional.of(answer.toBytes());
+        return answer.toBytes();
     }
 
-    /** Keeps the cluster at its version while the condition holds, so that this member can return to an earlier release. */
+    /** Keeps the cluster at its version while the condition holds, so that this member can return to the previous release. */
     public void holdWhile(BooleanSupplier condition) {
         isHeld = condition;
     }
 
     private long offered() {
-        return isHeld.getAsBoolean() ? Math.max(FIRST, recorded.getAsLong()) : SUPPORTED;
+        return isHeld.getAsBoolean() ? current() : SUPPORTED;
     }
 
     /** The reason why this release cannot use data of that version, if there is one. */
@@ -128,11 +111,9 @@ public final class ClusterVersion implements AutoCloseable {
     }
 
     void update() {
-        List<OptionalLong> versions = others.get();
-        if (!isHeld.getAsBoolean() && recorded.getAsLong() < SUPPORTED && areAllAtLeast(SUPPORTED, versions)) {
+        if (!isHeld.getAsBoolean() && recorded.getAsLong() < SUPPORTED && isSupportedByOthers()) {
             raise.accept(SUPPORTED);
         }
-        reported = versions.stream().flatMapToLong(OptionalLong::stream).reduce(SUPPORTED, Math::min);
         if (current() == SUPPORTED) {
             LOG.atInfo().addKeyValue("version", SUPPORTED).log("the cluster version matches this release");
             task.cancel();
@@ -140,22 +121,11 @@ public final class ClusterVersion implements AutoCloseable {
     }
 
     public long current() {
-        return Math.clamp(recorded.getAsLong(), FIRST, reported);
+        return Math.max(FIRST, recorded.getAsLong());
     }
 
-    /**
-     * Returns true if all members support the version. If that version is not recorded yet, queries the members, which may take seconds.
-     */
-    public boolean isSupportedByAll(long version) {
-        try {
-            return current() >= version || areAllAtLeast(version, others.get());
-        } catch (LogUnavailable _) {
-            return false;
-        }
-    }
-
-    private static boolean areAllAtLeast(long version, List<OptionalLong> versions) {
-        return versions.stream().allMatch(each -> each.orElse(FIRST) >= version);
+    private boolean isSupportedByOthers() {
+        return others.get().stream().allMatch(version -> version.orElse(FIRST) >= SUPPORTED);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.kvorum.engine.lease;
 
+import io.kvorum.engine.entry.MemberQuery;
 import io.kvorum.engine.entry.ByteReader;
 import io.kvorum.engine.entry.ByteWriter;
 import io.kvorum.model.Bytes;
@@ -17,9 +18,6 @@ import java.util.function.Supplier;
 
 /** Forwards a follower's lease renewals to the leader outside the Raft log, so that no member writes them to disk. Thread-safe. */
 public final class ForwardedRenewals {
-    /** The number that identifies a renewal query. Earlier releases treat this number as a future revision and send an empty response. */
-    private static final long QUESTION = Long.MAX_VALUE - 1;
-
     private static final Bytes RENEWED = Bytes.utf8("renewed");
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -51,10 +49,7 @@ public final class ForwardedRenewals {
             return false;
         }
         try {
-            var question = new ByteWriter(32);
-            question.number(QUESTION);
-            question.number(id.value());
-            return asking.apply(leader, question.toBytes()).equals(RENEWED);
+            return asking.apply(leader, MemberQuery.LEASE_RENEWAL.with(id.value())).equals(RENEWED);
         } catch (LogUnavailable _) {
             return false;
         } finally {
@@ -62,11 +57,8 @@ public final class ForwardedRenewals {
         }
     }
 
-    /** Responds to a follower's renewal query. Returns empty for another type of query. */
-    public static Optional<Bytes> answer(Bytes question, Predicate<LeaseId> renewInMemory) {
-        var in = new ByteReader(question);
-        return in.number() == QUESTION
-                ? Optional.of(renewInMemory.test(new LeaseId(in.number())) ? RENEWED : Bytes.EMPTY)
-                : Optional.empty();
+    /** Responds to a follower's renewal query. */
+    public static Bytes answer(Bytes query, Predicate<LeaseId> renewInMemory) {
+        return renewInMemory.test(new LeaseId(MemberQuery.arguments(query).number())) ? RENEWED : Bytes.EMPTY;
     }
 }

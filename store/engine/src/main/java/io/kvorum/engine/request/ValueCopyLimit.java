@@ -21,8 +21,8 @@ import java.util.function.Function;
  * Limits the bytes that one Raft entry writes through puts with {@code ignore_value}, which copy stored values that are not part of the
  * request. Thread-safe.
  *
- * <p>The proposer measures the values and wraps the transaction in compares of their revisions. Every member, including members of an
- * earlier release, then applies the transaction only if the measured values are unchanged.
+ * <p>The proposer measures the values and wraps the transaction in compares of their revisions. Every member then
+ * applies the transaction only if the measured values are unchanged.
  */
 public record ValueCopyLimit(Store store, long maxValueBytes) {
     static final long MAX_BYTES = 16 << 20;

@@ -53,8 +53,8 @@ class AutomaticDefragmentationTest {
 
     @Test
     void delayedRequestOfAFormerLeaderIsRejected() {
-        assertThat(third.member.answer(MemberDefragmenter.query(2, false))).isPresent();
-        assertThat(third.member.answer(MemberDefragmenter.query(1, true))).isPresent();
+        assertThat(third.member.answer(MemberDefragmenter.query(2, false))).isNotEqualTo(Bytes.EMPTY);
+        assertThat(third.member.answer(MemberDefragmenter.query(1, true))).isNotEqualTo(Bytes.EMPTY);
 
         assertThat(finish()).containsOnly(0L);
     }
@@ -70,9 +70,6 @@ class AutomaticDefragmentationTest {
         third.appliedIndex = 1;
         assertThat(round()).containsOnly(0L);
         third.appliedIndex = first.appliedIndex;
-        third.isEarlierRelease = true;
-        assertThat(round()).containsOnly(0L);
-        third.isEarlierRelease = false;
         hasLearner = true;
         assertThat(round()).containsOnly(0L);
         hasLearner = false;
@@ -114,17 +111,6 @@ class AutomaticDefragmentationTest {
         assertThat(second.member.failures()).isZero();
     }
 
-    @Test
-    void defragmentationQueryIsNotMistakenForAVersionQueryOrALeaseRenewal() {
-        Bytes query = MemberDefragmenter.query(1, false);
-
-        assertThat(new ClusterVersion(List::of, () -> 0, _ -> {}).answer(query)).isEmpty();
-        assertThat(ForwardedRenewals.answer(query, _ -> {
-                    throw new AssertionError("treated as a lease renewal");
-                }))
-                .isEmpty();
-    }
-
     private List<Long> round() {
         coordinate();
         return finish();
@@ -153,7 +139,6 @@ class AutomaticDefragmentationTest {
         volatile @Nullable RuntimeException failure;
         boolean isReachable = true;
         boolean isHealthy = true;
-        boolean isEarlierRelease;
         long appliedIndex = 5000;
 
         FakeFile() {
@@ -164,7 +149,7 @@ class AutomaticDefragmentationTest {
             if (!isReachable) {
                 throw new LogUnavailable("powered off");
             }
-            return isEarlierRelease ? Bytes.EMPTY : member.answer(query).orElseThrow();
+            return member.answer(query);
         }
 
         @Override

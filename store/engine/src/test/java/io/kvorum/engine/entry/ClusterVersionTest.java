@@ -3,6 +3,7 @@ package io.kvorum.engine.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.Stream;
 import io.kvorum.engine.SimulatedLog;
 import io.kvorum.engine.TestStore;
 import io.kvorum.engine.config.EngineConfig;
@@ -28,10 +29,8 @@ class ClusterVersionTest {
     private static final OptionalLong OFF = ClusterVersion.ask(_ -> {
         throw new LogUnavailable("off");
     });
-    private static final OptionalLong FIRST = ClusterVersion.ask(_ -> Bytes.EMPTY);
     private static final OptionalLong SECOND = ClusterVersion.ask(_ -> Bytes.wrap(new byte[] {1}));
-    private static final OptionalLong THIS = ClusterVersion.ask(question ->
-            new ClusterVersion(List::of, () -> 0, _ -> {}).answer(question).orElseThrow());
+    private static final OptionalLong THIS = ClusterVersion.ask(_ -> new ClusterVersion(List::of, () -> 0, _ -> {}).answer());
 
     @TempDir
     private Path directory;
@@ -46,7 +45,7 @@ class ClusterVersionTest {
 
     @Test
     void versionIsRaisedOnlyWhenEveryMemberReportsIt() {
-        for (OptionalLong other : List.of(OFF, FIRST, SECOND)) {
+        for (OptionalLong other : List.of(OFF, SECOND)) {
             assertThat(beside(THIS, other).current()).isEqualTo(1);
         }
         assertThat(recorded).hasValue(0);
@@ -55,32 +54,20 @@ class ClusterVersionTest {
     }
 
     @Test
-    void recordedVersionHoldsWhileAMemberIsDownButNotWithAnOlderMember() {
+    void recordedVersionHoldsWhileAMemberIsDown() {
         recorded.set(ClusterVersion.SUPPORTED);
 
         assertThat(beside(THIS, OFF).current()).isEqualTo(ClusterVersion.SUPPORTED);
-        assertThat(beside(THIS, SECOND).current()).isEqualTo(2);
     }
 
     @Test
-    void transactionRulesOfVersionTwoNeedNoRecordedVersion() {
-        assertThat(beside(THIS, SECOND).isSupportedByAll(ClusterVersion.ETCD_TXN_RULES))
-                .isTrue();
-        assertThat(beside(THIS, FIRST).isSupportedByAll(ClusterVersion.ETCD_TXN_RULES))
-                .isFalse();
-        assertThat(beside(THIS, OFF).isSupportedByAll(ClusterVersion.ETCD_TXN_RULES))
-                .isFalse();
-    }
-
-    @Test
-    void firstReleaseTreatsTheVersionQueryAsAFutureRevision() {
-        try (TestStore script = TestStore.in(directory)) {
-            assertThatThrownBy(() -> ClusterVersion.ask(question -> {
-                        script.store().maintenance().hashHistory(new Revision(new ByteReader(question).number()));
-                        return Bytes.EMPTY;
-                    }))
-                    .isInstanceOf(StoreException.FutureRevision.class);
-        }
+    void queriesKeepTheCodesThatThePreviousReleaseSends() {
+        assertThat(Stream.of(0L, 1L, 2L, 3L).map(below -> {
+                    var query = new ByteWriter(16);
+                    query.number(Long.MAX_VALUE - below);
+                    return MemberQuery.of(query.toBytes());
+                }))
+                .containsExactly(MemberQuery.VERSION, MemberQuery.LEASE_RENEWAL, MemberQuery.DEFRAGMENTATION, MemberQuery.HASH);
     }
 
     @Test
@@ -139,7 +126,7 @@ class ClusterVersionTest {
         held.update();
         new ClusterVersion(
                         () -> List.of(ClusterVersion.ask(
-                                question -> held.answer(question).orElseThrow())),
+                                _ -> held.answer())),
                         recorded::get,
                         recorded::set)
                 .update();

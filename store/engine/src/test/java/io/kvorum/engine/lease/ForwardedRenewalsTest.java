@@ -39,7 +39,7 @@ class ForwardedRenewalsTest {
                 EmbeddedStore.open(EngineConfig.in(directory), log, InstantSource.system(), nanos::get)) {
             Leases leases = leader.leases();
             ForwardedRenewals follower = follower(question ->
-                    ForwardedRenewals.answer(question, leases::renewInMemory).orElseThrow());
+                    ForwardedRenewals.answer(question, leases::renewInMemory));
             leases.grant(LEASE, 60, AuthCheck.ANYONE);
             // A member that learns of its election later would add a grace period to the lease.
             CommitTest.await(() -> follower.renewAtLeader(LEASE));
@@ -56,7 +56,7 @@ class ForwardedRenewalsTest {
     }
 
     @Test
-    void leaderOfAnEarlierReleaseOrWithoutAConnectionConfirmsNothing() {
+    void leaderWithoutTheLeaseOrWithoutAConnectionConfirmsNothing() {
         assertThat(follower(_ -> Bytes.EMPTY).renewAtLeader(LEASE)).isFalse();
         assertThat(follower(_ -> {
                             throw new LogUnavailable("off");

@@ -28,7 +28,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class IncomingState {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingState.class);
-    private static final String UNCHECKED = "unchecked";
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(15);
 
     /** The number of downloaded bytes between two syncs. One large sync at the end would stall other writers of the disk. */
@@ -104,20 +103,17 @@ public final class IncomingState {
         }
     }
 
-    /**
-     * Names each download file after its content, and deletes all other files. Earlier releases send no checksum, so downloads from them
-     * are never resumed.
-     */
+    /** Names each download file after its content, and deletes all other files. */
     private Map<String, Path> prepare(LocalSnapshotMetaTable listing) throws IOException {
         Files.createDirectories(directory);
         Map<String, Path> files = new TreeMap<>();
         for (String name : listing.listFiles().stream().sorted().toList()) {
             LocalFileMeta file = listing.getFileMeta(name);
-            String content = file.hasChecksum() ? "%08x".formatted(Long.parseLong(file.getChecksum(), 16)) : UNCHECKED;
+            String content = "%08x".formatted(Long.parseLong(file.getChecksum(), 16));
             files.put(name, directory.resolve(files.size() + "-" + StateFiles.length(file) + "-" + content));
         }
         for (String name : Directories.names(directory)) {
-            if (name.endsWith(UNCHECKED) || !files.containsValue(directory.resolve(name))) {
+            if (!files.containsValue(directory.resolve(name))) {
                 Files.delete(directory.resolve(name));
             }
         }
@@ -152,11 +148,7 @@ public final class IncomingState {
     }
 
     private void verify(String name, Path file, LocalFileMeta expected) throws IOException {
-        long length = StateFiles.length(expected);
-        boolean isIntact = expected.hasChecksum()
-                ? StateFiles.describe(file, this::recordStep).equals(expected)
-                : length == 0 || length == Files.size(file);
-        if (!isIntact) {
+        if (!StateFiles.describe(file, this::recordStep).equals(expected)) {
             Files.delete(file);
             throw new IOException("%s arrived with the wrong length or checksum".formatted(name));
         }

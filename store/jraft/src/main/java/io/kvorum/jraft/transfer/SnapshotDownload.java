@@ -75,7 +75,6 @@ public final class SnapshotDownload extends SnapshotCopier {
             throw new IOException("the list of the leader's files is malformed");
         }
         if (listing.getFileMeta(StateFiles.POSITION) == null) {
-            // Earlier releases offer a snapshot without its state during a leadership transfer.
             throw new IOException("the leader offered a snapshot without its state");
         }
         return listing;

@@ -61,10 +61,7 @@ public final class StateFiles {
                 .build();
     }
 
-    /** Returns the file's length, or 0 if the sender runs the first release, which sends no length. */
     static long length(LocalFileMeta file) {
-        return file.getUserMeta().isEmpty()
-                ? 0
-                : Long.parseLong(file.getUserMeta().toStringUtf8());
+        return Long.parseLong(file.getUserMeta().toStringUtf8());
     }
 }

@@ -69,11 +69,7 @@ public record InstanceCall(PeerNetwork network) {
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        // Release 1.0 accepts every instance.
-                        boolean isEarlierRelease = status.getCode() == Status.Code.UNIMPLEMENTED
-                                && network.authentication().isProven(call.getAttributes(), peer);
-                        response.complete(Optional.of(new Response(peer, proposed, peer.equals(network.self())))
-                                .filter(_ -> isEarlierRelease));
+                        response.complete(Optional.empty());
                         channel.shutdownNow();
                     }
                 },

@@ -108,7 +108,7 @@ public final class MemberInstances {
         headers.put(RECORDED, Long.toString(of(peer)));
     }
 
-    /** Returns the reason to exchange no Raft messages with an authenticated peer; null for none. Release 1.0 sends neither header. */
+    /** Returns the reason to exchange no Raft messages with an authenticated peer; null for none. */
     @Nullable
     String rejectionOf(MemberId peer, Metadata headers) {
         if (number(headers, RECORDED, 0) > of(self)) {

@@ -75,15 +75,6 @@ class SnapshotDownloadTest {
     }
 
     @Test
-    void filesOfTheFirstReleaseNeedNoLengthOrChecksum() throws Exception {
-        listing.removeFile("state/data");
-        listing.addFile("state/data", LocalFileMeta.getDefaultInstance());
-
-        assertThat(Path.of(download().getReader().getPath(), "state/data")).hasContent("content");
-        assertThat(storage.getLastSnapshotIndex()).isEqualTo(7);
-    }
-
-    @Test
     void snapshotWithoutAStateIsRejected() throws Exception {
         listing.removeFile("position");
         assertRejected("without its state");
