@@ -29,7 +29,7 @@ public record BackupStatus(List<Target> targets, List<Volume> volumes) {
     /** The status and its problems. */
     record Report(BackupStatus status, List<HealthProblem> problems) {}
 
-    /** Returns null for the status of an earlier release. */
+    /** Returns null if the status has no backups. */
     public static @Nullable BackupStatus read(JsonNode json) {
         return !json.isObject()
                 ? null

@@ -62,7 +62,7 @@ final class PeerExchange {
     private PeerState send(ClusterStatus.Server peer, ServerRequest request, SSLContext context) throws IOException {
         URI url = URI.create("https://" + UrlHost.of(peer.address()) + ":" + server.port());
         ServerResponse response = new ServerClient(url, context).exchange(request);
-        // An earlier release gets a constant run ID, so it is assumed to have kept running.
+        // A witness has no such route. It gets a constant run ID, so it is assumed to have kept running.
         return response.status() == 404
                 ? new PeerState(peer.name(), "", false, Map.of())
                 : response.requireSuccess().read(PeerState.class);

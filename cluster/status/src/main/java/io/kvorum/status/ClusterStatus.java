@@ -19,8 +19,8 @@ import tools.jackson.databind.node.MissingNode;
  * @param reportedBy the name of that server
  * @param problemDetails the reasons why the cluster is not healthy
  * @param nextExpiry the certificate that expires first
- * @param workloads null if they could not be listed, or the server runs an earlier release
- * @param site the site's name; empty from an earlier release
+ * @param workloads null if they could not be listed
+ * @param site the site's name
  * @param advice the problems that need no action today
  * @param acknowledged the problems that an administrator has acknowledged
  * @param fields the top-level JSON fields that {@link StatusSource features} add
@@ -137,7 +137,7 @@ public record ClusterStatus(
      *
      * @param role {@code leader}, {@code follower}, {@code learner}, {@code witness}, or {@code control-plane} without an etcd member
      * @param lagEntries the number of committed entries that it has not applied, if known
-     * @param tasks its background tasks that are not healthy; null if it is unreachable or runs an earlier release
+     * @param tasks its background tasks that are not healthy; null if it is unreachable or still starting
      */
     public record Server(
             String name,

@@ -33,7 +33,7 @@ public interface DatastoreProbe {
      * @param isConnected true if it has a Raft leader, or a connection to the external datastore
      * @param appliedIndex null unless it has a replica, like {@code sizeBytes}
      * @param problem a problem that an operator must fix, such as a full disk
-     * @param cluster the ID of its embedded etcd cluster, which a reset changes; empty if it has none, and from release 1.0.0
+     * @param cluster the ID of its embedded etcd cluster, which a reset changes; empty if it has none
      */
     record Replica(
             boolean isLeader,

@@ -106,8 +106,7 @@ final class NodeAssessment {
             }
         }
         reports()
-                .forEach(report -> Stream.ofNullable(report.tasks())
-                        .flatMap(List::stream)
+                .forEach(report -> report.tasks().stream()
                         .filter(task -> task.name().equals("dns-start") && !task.isBroken())
                         .forEach(task -> failures.putIfAbsent(report.name(), task.message())));
         return failures;
@@ -155,7 +154,7 @@ final class NodeAssessment {
     private List<HealthProblem> clocks() {
         List<Observation.Server> measured = servers.stream()
                 .filter(server ->
-                        server.report() != null && server.report().host().time() != null)
+                        server.report() != null)
                 .sorted(Comparator.comparing(Observation.Server::clockAhead))
                 .toList();
         return measured.stream()

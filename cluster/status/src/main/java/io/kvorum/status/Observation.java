@@ -36,7 +36,7 @@ record Observation(
     /**
      * A server and its response.
      *
-     * @param report null if it is unreachable or runs an earlier release
+     * @param report null if it is unreachable or still starting
      * @param clockAhead relative to this server's clock; zero if it is unknown
      */
     record Server(
@@ -54,7 +54,7 @@ record Observation(
             return report == null ? null : report.tasks();
         }
 
-        /** Assumes that a server of an earlier release is connected if it responds. */
+        /** Assumes that a server is connected if it responds without a report. */
         boolean isConnected() {
             return isReachable && (report == null || report.replica().isConnected());
         }

@@ -30,7 +30,7 @@ final class PeerClient {
     }
 
     /**
-     * Returns the server's report; empty if it responds without one, as an earlier release does.
+     * Returns the server's report; empty if it responds without one, as it does while it starts.
      *
      * @throws IOException if it does not respond
      */

@@ -21,7 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * The state that one server reports about itself. Servers of different releases exchange it, so fields may only be added.
  *
- * @param tasks the background tasks that are not healthy; null from an earlier release
+ * @param tasks the background tasks that are not healthy
  * @param waitingPods the reason why each pod of its node waits for the quorum, by {@code NAMESPACE/NAME}
  */
 record ServerReport(
@@ -30,7 +30,7 @@ record ServerReport(
         DatastoreProbe.Replica replica,
         SnapshotState snapshots,
         @Nullable Certificate nextExpiry,
-        @Nullable List<Task> tasks,
+        List<Task> tasks,
         SortedMap<String, String> waitingPods,
         List<String> unsupportedSettings,
         Host host) {
@@ -42,22 +42,21 @@ record ServerReport(
     record Details(
             ClusterStatus.Snapshots snapshots,
             @Nullable Certificate nextExpiry,
-            @Nullable List<Task> tasks) {}
+            List<Task> tasks) {}
 
     /**
      * The server's findings about itself, and the values that are compared with other servers.
      *
      * @param flags those that should be the same on all servers
      * @param virtualIps true for each one that this server holds, and false for the others
-     * @param time null from an earlier release
      */
     record Host(
             List<NodeProblem> problems,
             Map<String, String> flags,
             Map<String, Boolean> virtualIps,
-            @Nullable Instant time) {
+            Instant time) {
         private ObjectNode json() {
-            ObjectNode json = JsonNodeFactory.instance.objectNode().put("time", time == null ? null : time.toString());
+            ObjectNode json = JsonNodeFactory.instance.objectNode().put("time", time.toString());
             json.set("problems", NodeProblemJson.write(problems));
             flags.forEach(json.putObject("flags")::put);
             virtualIps.forEach(json.putObject("virtualIps")::put);
@@ -70,7 +69,7 @@ record ServerReport(
             Map<String, Boolean> virtualIps = new TreeMap<>();
             json.path("virtualIps").forEachEntry((address, isHeld) -> virtualIps.put(address, isHeld.asBoolean(false)));
             return new Host(
-                    NodeProblemJson.read(json.path("problems")), flags, virtualIps, StatusJson.time(json.path("time")));
+                    NodeProblemJson.read(json.path("problems")), flags, virtualIps, Instant.parse(json.path("time").asString("")));
         }
     }
 

@@ -275,8 +275,7 @@ final class StatusAssessment {
 
     /** It is advice, because a notification about it could not be delivered either. */
     private static Optional<HealthProblem> undelivered(ServerReport report) {
-        return Stream.ofNullable(report.tasks())
-                .flatMap(List::stream)
+        return report.tasks().stream()
                 .filter(task -> !task.isBroken() && task.name().equals("notification-delivery"))
                 .map(task -> ProblemKind.NOTIFICATIONS_UNDELIVERED.of(
                         report.name(),

@@ -78,7 +78,7 @@ public final class StatusJson {
                 Instant.parse(json.path("time").asString("")),
                 json.path("reportedBy").asString(""),
                 Health.valueOf(json.path("health").asString("").toUpperCase(Locale.ROOT)),
-                problems(json),
+                problemList(json.path("problemDetails")),
                 quorum(json.path("quorum")),
                 json.path("servers").valueStream().map(StatusJson::server).toList(),
                 json.path("nodes").valueStream().map(StatusJson::node).toList(),
@@ -103,16 +103,6 @@ public final class StatusJson {
                 .map(json ->
                         new ClusterStatus.VirtualIp(json.path("address").asString(""), strings(json.path("holders"))))
                 .toList();
-    }
-
-    /** Reads the problems of a status document of any release. */
-    public static List<HealthProblem> problems(JsonNode status) {
-        return status.has("problemDetails")
-                ? problemList(status.path("problemDetails"))
-                : status.path("problems")
-                        .valueStream()
-                        .map(message -> ProblemKind.UNCLASSIFIED.of("", message.asString("")))
-                        .toList();
     }
 
     public static List<HealthProblem> problemList(JsonNode list) {
@@ -161,19 +151,16 @@ public final class StatusJson {
                 json.path("reachable").asBoolean(false),
                 string(json.path("version")),
                 number(json.path("lagEntries")),
-                tasks(json.path("tasks")));
+                json.path("tasks").isArray() ? tasks(json.path("tasks")) : null);
     }
 
-    /** Reads a server's {@code tasks}; null if the server did not report them. */
-    static @Nullable List<Task> tasks(JsonNode json) {
-        return json.isArray()
-                ? json.valueStream()
-                        .map(task -> new Task(
-                                task.path("name").asString(""),
-                                task.path("state").asString(""),
-                                task.path("message").asString("")))
-                        .toList()
-                : null;
+    static List<Task> tasks(JsonNode list) {
+        return list.valueStream()
+                .map(task -> new Task(
+                        task.path("name").asString(""),
+                        task.path("state").asString(""),
+                        task.path("message").asString("")))
+                .toList();
     }
 
     private static Node node(JsonNode json) {

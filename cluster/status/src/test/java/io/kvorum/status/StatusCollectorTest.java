@@ -152,18 +152,6 @@ final class StatusCollectorTest extends ThreeServerFixture {
     }
 
     @Test
-    void statusOfAnEarlierReleaseKeepsItsProblems() {
-        peers.remove("10.0.0.3");
-
-        ClusterStatus status =
-                StatusJson.read(StatusJson.write(collect()).without(List.of("problemDetails", "workloads")));
-
-        assertThat(status.problems())
-                .containsExactly("Server c (10.0.0.3) is unreachable. Writes stop if another server fails.");
-        assertThat(status.workloads()).isNull();
-    }
-
-    @Test
     void clusterWithoutQuorumHasNoLeader() {
         peers.clear();
         outage = "no quorum";
@@ -195,7 +183,7 @@ final class StatusCollectorTest extends ThreeServerFixture {
     }
 
     @Test
-    void serverOfAnEarlierReleaseIsHealthyAndHasItsNodesVersion() {
+    void serverWithoutAReportIsHealthyAndHasItsNodesVersion() {
         peers.put("10.0.0.2", Optional.empty());
 
         ClusterStatus status = collect();
@@ -358,17 +346,6 @@ final class StatusCollectorTest extends ThreeServerFixture {
 
         assertThat(collect().health()).isEqualTo(Health.HEALTHY);
         assertThat(collect().advice()).extracting(HealthProblem::id).containsExactly("NodeCordoned/till");
-    }
-
-    @Test
-    void reportOfAnEarlierReleaseHasNoTasks() {
-        peers.put(
-                "10.0.0.2", Optional.of(ServerReport.of(report("b", 5000).json().without("tasks"))));
-
-        ClusterStatus status = collect();
-
-        assertThat(status.health()).isEqualTo(Health.HEALTHY);
-        assertThat(status.servers().get(1).tasks()).isNull();
     }
 
     @Test

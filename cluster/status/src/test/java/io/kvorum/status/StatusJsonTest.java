@@ -35,8 +35,8 @@ class StatusJsonTest {
     private static final String EMPTY_REPORT = """
             {"name":"a","version":"","leader":false,"connected":false,"appliedIndex":null,"sizeBytes":null,"problem":null,\
             "cluster":"","unsupportedSettings":"","localSnapshotOverdue":false,"s3SnapshotOverdue":false,\
-            "snapshots":{"local":null,"s3":null,"restoreTest":null},"nextExpiry":null,"tasks":null,"waitingPods":{},\
-            "host":{"time":null,"problems":[],"flags":{},"virtualIps":{}}}""";
+            "snapshots":{"local":null,"s3":null,"restoreTest":null},"nextExpiry":null,"tasks":[],"waitingPods":{},\
+            "host":{"time":"2026-05-01T12:00:00Z","problems":[],"flags":{},"virtualIps":{}}}""";
 
     @Test
     void statusKeepsItsFieldsAndTheirOrder() {
@@ -61,7 +61,7 @@ class StatusJsonTest {
 
     @Test
     void reportKeepsItsFieldsAndToleratesMissingOnes() {
-        assertThat(ServerReport.of(json("{\"name\":\"a\",\"future\":1}")).json())
+        assertThat(ServerReport.of(json("{\"name\":\"a\",\"future\":1,\"host\":{\"time\":\"2026-05-01T12:00:00Z\"}}")).json())
                 .hasToString(EMPTY_REPORT);
     }
 

@@ -30,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** A healthy cluster of the servers a, b and c, which a test changes before it collects the status on a. */
 abstract class ThreeServerFixture {
     static final Instant NOW = Instant.parse("2026-05-01T12:00:00Z");
-    static final ServerReport.Host NO_HOST = new ServerReport.Host(List.of(), Map.of(), Map.of(), null);
+    static final ServerReport.Host NO_HOST = new ServerReport.Host(List.of(), Map.of(), Map.of(), NOW);
     static final Certificate VALID = new Certificate("client.crt", NOW.plus(Duration.ofDays(200)));
 
     /** The responses by address. A missing address is unreachable. */

@@ -27,7 +27,6 @@ public record VolumeStatus(
     /** All volumes and their problems. */
     public record Report(List<VolumeStatus> volumes, List<HealthProblem> problems) {}
 
-    /** Returns none for the status of an earlier release. */
     public static List<VolumeStatus> read(JsonNode list) {
         return list.valueStream()
                 .map(volume -> JsonMapper.shared().treeToValue(volume, VolumeStatus.class))

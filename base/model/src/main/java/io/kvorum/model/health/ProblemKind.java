@@ -515,10 +515,7 @@ public enum ProblemKind {
             WARNING,
             CLUSTER,
             "Renew it; see docs/operating/certificates.md.",
-            new Doctor("certificate", "k3s certificate check")),
-    /** A problem from a server of an earlier release, which reports only the message. */
-    UNCLASSIFIED(
-            "Unclassified", WARNING, CLUSTER, "Run `k3s doctor` on a server.", new Doctor("service", "k3s status"));
+            new Doctor("certificate", "k3s certificate check"));
 
     private final String id;
     private final Severity severity;

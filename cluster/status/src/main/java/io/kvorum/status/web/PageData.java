@@ -85,7 +85,7 @@ final class PageData {
         }
         List.of("problemDetails", "advice", "acknowledged").forEach(field -> removeNames(copy, field));
         copy.path("changes").forEach(change -> removeNames((ObjectNode) change, "problems"));
-        StatusJson.problems(copy).stream().map(HealthProblem::message).forEach(copy.putArray("problems")::add);
+        StatusJson.problemList(copy.path("problemDetails")).stream().map(HealthProblem::message).forEach(copy.putArray("problems")::add);
         if (copy.path("backups") instanceof ObjectNode backups) {
             backups.remove("volumes");
         }
@@ -102,8 +102,8 @@ final class PageData {
     }
 
     private static HealthProblem withoutNames(HealthProblem problem) {
-        ProblemKind kind = ProblemKind.find(problem.kind()).orElse(ProblemKind.UNCLASSIFIED);
-        if (kind.scope() != ProblemScope.TENANT) {
+        ProblemKind kind = ProblemKind.find(problem.kind()).orElse(null);
+        if (kind == null || kind.scope() != ProblemScope.TENANT) {
             return problem;
         }
         String message = switch (kind) {

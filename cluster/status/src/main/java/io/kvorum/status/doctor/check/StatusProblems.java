@@ -1,5 +1,6 @@
 package io.kvorum.status.doctor.check;
 
+import java.util.Optional;
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.status.StatusJson;
@@ -39,7 +40,7 @@ record StatusProblems(String self, Fact<List<HealthProblem>> problems, List<Heal
         return new StatusProblems(
                 self,
                 status.map(json -> Stream.concat(
-                                StatusJson.problems(json).stream(),
+                                StatusJson.problemList(json.path("problemDetails")).stream(),
                                 StatusJson.problemList(json.path("advice")).stream())
                         .toList()),
                 status.known()
@@ -86,7 +87,7 @@ record StatusProblems(String self, Fact<List<HealthProblem>> problems, List<Heal
     private static List<HealthProblem> unmeasured(
             List<HealthProblem> all, CheckResult result, List<CheckResult> measured) {
         return all.stream()
-                .filter(problem -> kind(problem).check().equals(result.check()))
+                .filter(problem -> kind(problem).map(ProblemKind::check).orElse("service").equals(result.check()))
                 .filter(problem -> !isMeasured(problem, result, measured))
                 .toList();
     }
@@ -117,7 +118,7 @@ record StatusProblems(String self, Fact<List<HealthProblem>> problems, List<Heal
         var severity = Finding.Severity.errorIf(
                 problem.severity() == HealthProblem.Severity.CRITICAL || problem.is(ProblemKind.TASK_BROKEN));
         String text = problem.message().replaceFirst("\\.$", "");
-        String command = kind(problem).command();
+        String command = kind(problem).map(ProblemKind::command).orElse("k3s status");
         if (problem.is(ProblemKind.WORKLOAD_UNAVAILABLE)) {
             return new Finding(
                     severity,
@@ -128,13 +129,14 @@ record StatusProblems(String self, Fact<List<HealthProblem>> problems, List<Heal
                             .map(StatusProblems::inspect)
                             .orElse(command));
         }
-        String others = kind(problem).scope().isOfOneNode() ? "each of these nodes" : self;
+        String others = kind(problem).filter(kind -> kind.scope().isOfOneNode()).isPresent() ? "each of these nodes" : self;
         return new Finding(
                 severity, text, problem.action(), problem.node().isEmpty() ? others : problem.node(), command);
     }
 
-    private static ProblemKind kind(HealthProblem problem) {
-        return ProblemKind.find(problem.kind()).orElse(ProblemKind.UNCLASSIFIED);
+    /** Returns empty for a kind that only another release knows. */
+    private static Optional<ProblemKind> kind(HealthProblem problem) {
+        return ProblemKind.find(problem.kind());
     }
 
     private static String inspect(WorkloadName workload) {

@@ -24,8 +24,8 @@ final class ClockProbe {
     private ClockProbe() {}
 
     /**
-     * Measures the node's clock offset. Kubelets and servers of earlier releases reject the request, but their Date header gives the
-     * time with a precision of one second.
+     * Measures the node's clock offset. Kubelets reject the request, but their Date header gives the time
+     * with a precision of one second.
      */
     static Peer.ClockOffset measure(ClusterClient client, URI node, InstantSource clock) throws IOException {
         List<Peer.ClockOffset> samples = new ArrayList<>();

@@ -83,9 +83,6 @@ final class ClusterClient {
     }
 
     private static <T> T parse(URI server, String path, ServerResponse response, Class<T> type) throws IOException {
-        if (response.status() == 404 && path.startsWith("/v1-k3s/")) {
-            throw new IOException("%s runs a release without %s".formatted(server.getAuthority(), path));
-        }
         if (response.status() != 200) {
             throw new ServerRequestFailed(
                     response.status(),
