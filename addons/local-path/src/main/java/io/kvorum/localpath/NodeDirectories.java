@@ -76,14 +76,7 @@ final class NodeDirectories {
     }
 
     private boolean resize(String node, VolumeDirectory place, long bytes) {
-        try {
-            return isLimited(send("POST", node, place, "&bytes=" + bytes));
-        } catch (KubernetesClientException e) {
-            if (e.getCode() == HttpURLConnection.HTTP_BAD_METHOD) { // an older kubelet without size limits
-                return false;
-            }
-            throw e;
-        }
+        return isLimited(send("POST", node, place, "&bytes=" + bytes));
     }
 
     private String send(String method, String node, VolumeDirectory place, String parameters) {
@@ -112,10 +105,7 @@ final class NodeDirectories {
                 .findFirst();
     }
 
-    /**
-     * Returns the request path for a volume directory on the node. An older kubelet supports only directories that are named after their
-     * volume, and rejects a request for any other directory because {@code in} is missing.
-     */
+    /** Returns the request path for a volume directory on the node. */
     private static String path(String node, VolumeDirectory place) {
         String agent = "/api/v1/nodes/%s/proxy/localVolumes/".formatted(node);
         return place.isNamedAfterVolume()

@@ -72,7 +72,7 @@ final class HostPorts {
         return "kube-system".equals(object.getMetadata().getNamespace());
     }
 
-    /** Returns true if the node reports its listening ports in a valid form. Nodes of earlier versions report none. */
+    /** Returns true if the node reports its listening ports in a valid form. K3s agents report none. */
     static boolean arePublishedBy(Node node) {
         return listening(node).isPresent();
     }

@@ -88,18 +88,6 @@ final class PodSpecKindTest {
     }
 
     @Test
-    void podWithEmptyPodLevelResourcesStaysBestEffortWhenAnOlderKubeletReports() {
-        ObjectNode stored = created(
-                PODS, "{'spec':{'resources':{},'containers':[{'name':'a','resources':{'limits':{'cpu':'1'}}}]}}");
-        ObjectNode reported = stored.deepCopy();
-        reported.withObjectProperty("status").put("qosClass", "Burstable");
-
-        ValidationFixture.KINDS.of(PODS).prepareStatus(reported, stored);
-
-        assertThat(reported.at("/status/qosClass").stringValue()).isEqualTo("BestEffort");
-    }
-
-    @Test
     void fileKeyRefNeedsAnEmptyDirVolume() {
         String pod = """
             {'metadata':{'name':'a','namespace':'n'},'spec':{'volumes':[{'name':'v',%s}],'containers':[{'name':'a','image':'i',

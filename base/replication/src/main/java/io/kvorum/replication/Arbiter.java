@@ -12,7 +12,7 @@ public interface Arbiter {
     /**
      * A copy's request. Without a transition, stored record or report, it only reads the volume.
      *
-     * @param signature the one that came with the stored record; null from release 1.0
+     * @param signature the one that came with the stored record; null if that record has none
      * @param reboots true if the host reboots when the transition is accepted
      */
     record Request(

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeoutException;
  * @param path the route with at least one query parameter
  */
 public record ServerCall(ServerClient server, String path) {
-    /** Not 404, with which an earlier release responds to all these routes. */
+    /** Not 404, with which a witness responds to all these routes. */
     static final int NO_FILE = 410;
 
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);

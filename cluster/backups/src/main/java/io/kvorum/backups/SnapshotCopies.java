@@ -79,7 +79,7 @@ public final class SnapshotCopies implements ServerComponent {
             try {
                 offer = other.get(Offer.class);
                 own = offer.revision() == 0 ? 0 : newest().map(Held::revision).orElse(0L);
-            } catch (IOException | BackupFailed e) { // It is down, or runs an earlier release.
+            } catch (IOException | BackupFailed e) { // It is down, or is a witness.
                 LOG.atDebug().setCause(e).log("a server did not offer its snapshot");
                 continue;
             }

@@ -8,7 +8,7 @@ import io.kvorum.http.client.ServerJson;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Pins the JSON that nodes and commands of release 1.0.0 send and expect. */
+/** Pins the JSON that nodes and commands of the previous release send and expect. */
 class BackupMessagesTest {
 
     @Test

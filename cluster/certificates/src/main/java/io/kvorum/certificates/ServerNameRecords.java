@@ -51,7 +51,7 @@ public final class ServerNameRecords {
         }
     }
 
-    /** Returns the names in the records, and those in Nodes, because servers of earlier releases write no record. */
+    /** Returns the names in the records, and those in Nodes, because a stopped server may have no record after a restore. */
     List<String> all() {
         List<String> names = new ArrayList<>();
         Set<String> nodeNames = new TreeSet<>();

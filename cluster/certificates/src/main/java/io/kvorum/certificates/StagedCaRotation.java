@@ -88,7 +88,7 @@ public final class StagedCaRotation {
         return wanted.isEmpty() || wanted.equals(present);
     }
 
-    /** A deleted file is staged again from the datastore; an earlier release deletes it without its backup. */
+    /** A deleted file is staged again from the datastore, never from its backup, which may belong to a finished rotation. */
     private static BackedUpFile staged(Path serverDirectory) {
         return new BackedUpFile(serverDirectory.resolve("authorities-next.json"), "rw-------").acceptDeletion();
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.http.client.ServerJson;
 import org.junit.jupiter.api.Test;
 
-/** Pins the JSON that nodes and commands of release 1.0.0 send and expect. */
+/** Pins the JSON that nodes and commands of the previous release send and expect. */
 class TokenMessagesTest {
 
     @Test

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Pins the JSON that nodes and commands of release 1.0.0 send and expect. */
+/** Pins the JSON that nodes and commands of the previous release send and expect. */
 class EncryptionMessagesTest {
 
     @Test

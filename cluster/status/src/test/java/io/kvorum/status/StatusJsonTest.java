@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Pins the JSON that scripts, and nodes and commands of release 1.0.0, send and expect. */
+/** Pins the JSON that scripts, and nodes and commands of the previous release, send and expect. */
 class StatusJsonTest {
     private static final String FULL = """
             {"time":"2026-01-02T03:04:05Z","reportedBy":"a","health":"degraded","problems":["m"],\

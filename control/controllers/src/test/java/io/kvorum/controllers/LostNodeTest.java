@@ -111,22 +111,20 @@ class LostNodeTest {
     }
 
     @Test
-    void nodeThatOnlyRenewsItsLeaseBecomesReadyAndKeepsItsPods() throws InterruptedException {
+    void aLeaseRenewalRestartsTheGracePeriod() throws InterruptedException {
         pod("web", "ReplicaSet", "");
         create(Namespace.class, "{'metadata':{'name':'kube-node-lease'}}");
         create(Lease.class, "{'metadata':{'namespace':'kube-node-lease','name':'lost'},'spec':{}}");
         start("True");
+        reconcileAfter(19);
 
         api.mergePatch(
                 Lease.class,
                 new ObjectKey("kube-node-lease", "lost"),
                 "{\"spec\":{\"renewTime\":\"1970-01-01T00:00:00.000000Z\"}}");
 
-        eventually(() -> {
-            reconcileAfter(0);
-            assertThat(api.find(Node.class, LOST).orElseThrow()).matches(NodeState::isReady);
-        });
-        reconcileAfter(3600);
+        eventually(() -> assertThat(reconcileAfter(0)).isEqualTo(Result.again(Duration.ofSeconds(20))));
+        reconcileAfter(19);
         assertThat(pods()).containsExactly("web");
     }
 

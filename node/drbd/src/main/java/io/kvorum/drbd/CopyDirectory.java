@@ -23,7 +23,7 @@ record CopyDirectory(Path root, String volume, String id) {
     private static final Logger LOG = LoggerFactory.getLogger(CopyDirectory.class);
     private static final Pattern NAME = Pattern.compile("(.+)_([0-9a-f]{16})");
 
-    /** A further field of the stored volume, which release 1.0 ignores. */
+    /** A further field of the stored volume. */
     private record Signed(Arbiter.@Nullable Signature signature) {}
 
     static List<CopyDirectory> in(Path root) throws IOException {

@@ -23,7 +23,7 @@ public final class PodForwarding implements AutoCloseable {
     /** The interval for the state whose changes the kernel does not count: sysctls and legacy iptables. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
-    /** Also has the overlay's rules. Releases without them replace this table at startup, so a rollback removes them. */
+    /** Also has the overlay's rules. */
     public static final String TABLE = "kvorum-pods";
 
     /** The component that masquerades traffic that leaves the cluster. */

@@ -31,7 +31,6 @@ import org.slf4j.LoggerFactory;
 /** Fetches one job, runs it on its own thread, and sends the results. Thread-safe. */
 final class RunningJob {
     private static final Duration STOP_LIMIT = Duration.ofMinutes(20);
-    private static final Duration NO_LIMIT = Duration.ofDays(3650);
     private static final Logger LOG = LoggerFactory.getLogger(RunningJob.class);
 
     /** The dependencies of all jobs; see {@link VolumeBackups}. */
@@ -145,8 +144,8 @@ final class RunningJob {
                 case BACKUP ->
                     GroupBackup.saveAll(
                             context,
-                            job.limitSeconds() == 0 ? NO_LIMIT : Duration.ofSeconds(job.limitSeconds()),
-                            results -> sendPartial(job, server, results));
+                            Duration.ofSeconds(job.limitSeconds()),
+                            results -> sendPartial(server, results));
                 case RESTORE -> new VolumeRestore(context).restoreAll();
                 case CLEAN_UP -> new VolumeRestore(context).cleanUp(environment.replaced());
                 case INSPECT -> new VolumeRestore(context).inspect();
@@ -157,11 +156,9 @@ final class RunningJob {
     }
 
     /** The server then keeps these results if the node fails later. */
-    private static void sendPartial(NodeJob job, ServerCall server, List<VolumeResult> results) {
+    private static void sendPartial(ServerCall server, List<VolumeResult> results) {
         try {
-            if (job.limitSeconds() > 0) {
-                server.with(NodeJob.PARTIAL, true).put(results);
-            }
+            server.with(NodeJob.PARTIAL, true).put(results);
         } catch (IOException | BackupFailed e) {
             LOG.atDebug().setCause(e).log("failed to send results; they are sent again at the end of the job");
         }

@@ -94,10 +94,6 @@ public final class Pod implements PodSpecKind {
     public void prepareStatus(ObjectNode next, ObjectNode old) {
         ObjectNode status = Tree.ensureObject(next, "status");
         JsonNode before = Tree.at(old, "status");
-        // Kubelets of earlier releases ignore an empty spec.resources and compute another class.
-        if (Tree.has(old, "spec", "resources") && Tree.text(before, "qosClass").equals("BestEffort")) {
-            status.remove("qosClass");
-        }
         keep("qosClass", status, before);
         keep("observedGeneration", status, before);
         Map<String, JsonNode> conditions = new HashMap<>();

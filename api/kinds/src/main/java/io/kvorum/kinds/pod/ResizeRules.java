@@ -61,7 +61,7 @@ public final class ResizeRules {
             }
         }
         if (isOnOldNode(before)) {
-            spec.forbidden("the pod's node does not support in-place resize; upgrade Kvorum on that node first");
+            spec.forbidden("the pod's node does not support in-place resize");
         }
     }
 

@@ -80,7 +80,7 @@ final class ResizeRulesTest {
         assertThat(resize(onOldNode, pod(REQUESTS.formatted("2"))))
                 .singleElement()
                 .asString()
-                .contains("upgrade Kvorum on that node first");
+                .contains("does not support in-place resize");
     }
 
     @Test

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Work on some volumes of one node. The server polls the kubelet with the job's ID. The kubelet then fetches the job from {@link #PATH},
  * reaches the repositories through that route, and sends its {@link VolumeResult}s there. Only that node can use the ID.
  *
- * @param limitSeconds the time after which the node ends a backup; 0 from release 1.0, which accepts no partial results
+ * @param limitSeconds the time after which the node ends a backup
  */
 public record NodeJob(Kind kind, List<Item> items, long limitSeconds) {
     public static final String PATH = "/v1-k3s/backup-job";

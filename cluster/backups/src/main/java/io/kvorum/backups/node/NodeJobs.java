@@ -141,7 +141,7 @@ public final class NodeJobs {
                 lastResponse = System.nanoTime();
             } catch (KubernetesClientException | JacksonException e) {
                 if (e instanceof KubernetesClientException rejected && rejected.getCode() == 404) {
-                    throw new BackupFailed("it was deleted, or runs an earlier release", e);
+                    throw new BackupFailed("it was deleted, or does not run Kvorum", e);
                 }
                 if (System.nanoTime() - lastResponse > SILENCE_LIMIT.toNanos()) {
                     throw new BackupFailed("its kubelet does not respond", e);

@@ -40,8 +40,6 @@ public final class LostNodeController extends KeyedController {
     private final Informer<Node> nodes;
     private final PodReplacement replacement;
     private final Map<ObjectKey, Long> missingSinceNanos = new ConcurrentHashMap<>();
-    /** The missing nodes that have renewed their lease. */
-    private final Set<ObjectKey> renewed = ConcurrentHashMap.newKeySet();
 
     public LostNodeController(ControllerContext context) {
         super("lost-node", 2);
@@ -63,7 +61,7 @@ public final class LostNodeController extends KeyedController {
                             && after != null
                             && isMissing(key)
                             && !Objects.equals(before.getSpec(), after.getSpec())) {
-                        renewed.add(key);
+                        missingSinceNanos.remove(key); // its kubelet runs, and is about to post its status
                         enqueue(key);
                     }
                 });
@@ -77,11 +75,6 @@ public final class LostNodeController extends KeyedController {
     protected Result reconcile(ObjectKey key) {
         if (!isMissing(key)) {
             missingSinceNanos.remove(key);
-            renewed.remove(key);
-            return Result.done();
-        }
-        if (renewed.contains(key)) {
-            context.api().changeStatus(Node.class, key, this::readyAgain);
             return Result.done();
         }
         long now = context.nanoTime().getAsLong();
@@ -96,28 +89,12 @@ public final class LostNodeController extends KeyedController {
         return Result.done();
     }
 
-    /** After a short outage, a kubelet of an earlier release renews its lease, but does not post its status for minutes. */
-    private Node readyAgain(Node node) {
-        return !NodeState.isMissingSinceRestore(node)
-                ? node
-                : new NodeBuilder(node)
-                        .editStatus()
-                        .editMatchingCondition(condition -> "Ready".equals(condition.getType()))
-                        .withStatus("True")
-                        .withReason("NodeLeaseRenewed")
-                        .withMessage("The kubelet renewed its lease after the cluster was restored.")
-                        .withLastTransitionTime(OptionalFields.now(context.clock()))
-                        .endCondition()
-                        .endStatus()
-                        .build();
-    }
-
     /** A rejected request for one pod does not delay the others. */
     private void replacePods(ObjectKey node) {
         KubernetesClientException failure = null;
         for (Pod pod : context.pods().onNode(node.name())) {
             try {
-                if (isMissing(node) && !renewed.contains(node)) {
+                if (isMissing(node) && missingSinceNanos.containsKey(node)) {
                     replaceOrKeep(pod);
                 }
             } catch (KubernetesClientException e) {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Selects the kubelet's root directory. The directory in use is kept while it contains pods, because their volumes are mounted and
  * recorded there. While that is not the standard directory, the standard one contains two links: {@code root-dir}, which the killall and
- * uninstall scripts also read, and {@code pods}, through which an earlier release finds the volumes after a rollback. Immutable.
+ * uninstall scripts also read, and {@code pods}, for programs that expect the volumes at the standard path. Immutable.
  */
 public record RootDirectory(Path standard) {
     public static final RootDirectory OF_HOST = new RootDirectory(NodePaths.DEFAULT_ROOT);

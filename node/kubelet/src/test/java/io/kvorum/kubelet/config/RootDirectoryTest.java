@@ -36,7 +36,7 @@ class RootDirectoryTest {
     }
 
     @Test
-    void podsKeepTheirVolumesAfterARollbackOrWithoutTheSetting() throws IOException {
+    void podsKeepTheirVolumesWithoutTheSetting() throws IOException {
         Files.createDirectory(root.select(other + "/").resolve("pods/a"));
 
         assertThat(standard.resolve("pods/a")).isDirectory();

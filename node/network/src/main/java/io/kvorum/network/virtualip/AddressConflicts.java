@@ -21,7 +21,7 @@ final class AddressConflicts {
 
     /** Longer than the pause between two checks for other hosts. */
     private static final long LIFETIME_MILLIS = Duration.ofSeconds(45).toMillis();
-    /** A handover from a server of an earlier release takes less. */
+    /** A shorter conflict is not reported as a problem. */
     private static final long CONFIRMATION_MILLIS = Duration.ofSeconds(10).toMillis();
 
     private record Sighting(String description, long firstMillis, long lastMillis) {}
@@ -36,7 +36,7 @@ final class AddressConflicts {
         this.warning = warning;
     }
 
-    /** @param isHeld true if this server holds the address too; it is then the leader, so the other host is not an older server */
+    /** @param isHeld true if this server holds the address too, which only the leader does */
     void report(InetAddress address, Mac host, boolean isHeld, long nowMillis) {
         String description =
                 "the foreign host %s answers for the virtual IP %s".formatted(host, address.getHostAddress());
@@ -54,7 +54,7 @@ final class AddressConflicts {
                             .formatted(host, address.getHostAddress()));
         } else {
             entry.log(
-                    "not taking the virtual IP, because another host or a server of an earlier release answers for it");
+                    "not taking the virtual IP, because another host answers for it");
         }
     }
 

@@ -174,10 +174,8 @@ final class AddressElection {
 
     /** Returns the foreign host that has been answering for too long to be a killed server. */
     Optional<Mac> foreignHost() {
-        // A leader of an earlier release answers until about the time of the takeover.
         return Optional.ofNullable(foreign)
                 .filter(_ -> hasForeignAnsweredFor(PEER_RETENTION))
-                .filter(host -> !isHolder() || host.lastAnswerAt() - roleSince >= FOREIGN_CONFIRMATION)
                 .map(ForeignHost::mac);
     }
 

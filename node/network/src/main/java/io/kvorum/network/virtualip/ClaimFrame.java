@@ -14,7 +14,7 @@ import java.util.Optional;
  * The Ethernet broadcast that carries a server's claims. docs/decisions/virtual-ip.md specifies the format.
  *
  * @param interfaces the server's interfaces; the first one sends the frame
- * @param writes the number of writes in the cluster's history; 0 from release 1.0
+ * @param writes the number of writes in the cluster's history
  */
 record ClaimFrame(int clusterId, List<Mac> interfaces, List<Entry> entries, long writes) {
     /** The first local experimental EtherType of IEEE 802. */
@@ -72,7 +72,7 @@ record ClaimFrame(int clusterId, List<Mac> interfaces, List<Entry> entries, long
                             clusterId,
                             List.copyOf(interfaces),
                             List.copyOf(entries),
-                            frame.remaining() < Long.BYTES ? 0 : frame.getLong()));
+                            frame.getLong()));
         } catch (BufferUnderflowException | IndexOutOfBoundsException | UnknownHostException malformed) {
             return Optional.empty();
         }

@@ -3,7 +3,7 @@ package io.kvorum.network.virtualip;
 /** The age of another cluster, compared with this one. It is measured in writes, because a new host's clock may be wrong. */
 enum Seniority {
     OLDER,
-    /** Also the servers of this cluster during a CA rotation, and those of release 1.0. */
+    /** Also the servers of this cluster during a CA rotation. */
     SIMILAR,
     YOUNGER;
 

@@ -193,10 +193,9 @@ class AddressElectionTest {
     }
 
     @Test
-    void aLeaderOfAnEarlierReleaseHasTheAddressWhileItLeads() {
+    void followersLeaveTheAddressToAForeignHostThatAnnouncesIt() {
         simulate((_, other) -> {
             segment.foreign.answerProbes();
-            // That release repeats its announcement every 500 ms at first.
             for (int i = 0; i < 2; i++) {
                 segment.foreign.announce();
                 segment.run(500);
@@ -208,23 +207,6 @@ class AddressElectionTest {
             segment.foreign.powerOff();
             other.readiness = LEADER;
             assertThat(holderAfter(500)).isEqualTo(other);
-        });
-    }
-
-    @Test
-    void anEarlierReleaseThatHasReleasedTheAddressIsNoConflict() {
-        simulate((_, other) -> {
-            segment.foreign.answerProbes();
-            segment.foreign.announce();
-            segment.run(9000);
-            AddressElection election = Objects.requireNonNull(other.election);
-            assertThat(election.foreignHost()).isPresent();
-
-            segment.foreign.powerOff();
-            other.readiness = LEADER;
-
-            assertThat(holderAfter(500)).isEqualTo(other);
-            assertThat(election.foreignHost()).isEmpty();
         });
     }
 

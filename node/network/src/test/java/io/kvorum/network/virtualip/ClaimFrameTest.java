@@ -36,14 +36,11 @@ class ClaimFrameTest {
 
     @Test
     void malformedFramesAreIgnored() {
-        byte[] bytes = Arrays.copyOf(FRAME.encode(), FRAME.encode().length - Long.BYTES);
-        assertThat(ClaimFrame.decode(bytes).map(ClaimFrame::writes))
-                .as("a frame of release 1.0")
-                .contains(0L);
+        byte[] bytes = FRAME.encode();
         for (int length = 0; length < bytes.length; length++) {
             assertThat(ClaimFrame.decode(Arrays.copyOf(bytes, length))).isEmpty();
         }
-        bytes[bytes.length - 2] = 3; // an unknown role
+        bytes[bytes.length - Long.BYTES - 2] = 3; // an unknown role
         assertThat(ClaimFrame.decode(bytes)).isEmpty();
     }
 }
