@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -78,7 +77,8 @@ final class Installation {
 
     /** Returns the values that Traefik runs with. They stay in force while the HelmChartConfig is rejected. */
     Optional<ObjectNode> acceptedValues() {
-        return recorded("values").map(stored -> stored.path("values") instanceof ObjectNode values ? values : Json.object());
+        return recorded("values")
+                .map(stored -> stored.path("values") instanceof ObjectNode values ? values : Json.object());
     }
 
     private Optional<JsonNode> recorded(String key) {

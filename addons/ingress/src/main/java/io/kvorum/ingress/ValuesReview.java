@@ -4,7 +4,6 @@ import io.kvorum.client.ApiResource;
 import io.kvorum.client.Json;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.event.EventRecorder;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -67,7 +66,10 @@ final class ValuesReview {
                 }
                 validate(choice.release());
             }
-            report(config, "UnsupportedValues", String.join("; ", choice.release().unapplied().warnings()));
+            report(
+                    config,
+                    "UnsupportedValues",
+                    String.join("; ", choice.release().unapplied().warnings()));
             ProblemReport.VALUES.clear(api);
             return Optional.of(choice);
         } catch (InvalidValues e) {

@@ -182,8 +182,7 @@ class ReleaseTest {
                 node("tainted", "{taints: [{key: gpu, effect: NoSchedule}]}"),
                 node("server", "{taints: [{key: CriticalAddonsOnly, effect: NoExecute}]}"));
 
-        assertThat(replicas(
-                        Release.of(Json.object(), upgraded(nodes, Set.of("with")))))
+        assertThat(replicas(Release.of(Json.object(), upgraded(nodes, Set.of("with")))))
                 .isEqualTo(2);
     }
 

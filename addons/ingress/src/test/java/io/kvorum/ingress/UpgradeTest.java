@@ -3,7 +3,11 @@ package io.kvorum.ingress;
 import static io.kvorum.client.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.Clients;
 import io.kvorum.client.Json;
@@ -11,16 +15,11 @@ import io.kvorum.client.MemoryApi;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.http.Exchange;
+import io.kvorum.ingress.migration.NginxObjects;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
-import java.util.Base64;
 import java.util.List;
-import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.Secret;
-import io.fabric8.kubernetes.api.model.apps.Deployment;
-import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
-import io.kvorum.ingress.migration.NginxObjects;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -198,7 +197,8 @@ class UpgradeTest {
 
     @Test
     void theRecordMakesThePreviousReleaseApplyAllValues() {
-        assertThat(Installation.storedForm(Json.object().put("a", 1))).hasToString("{\"defersObjects\":false,\"values\":{\"a\":1}}");
+        assertThat(Installation.storedForm(Json.object().put("a", 1)))
+                .hasToString("{\"defersObjects\":false,\"values\":{\"a\":1}}");
     }
 
     @ParameterizedTest
@@ -217,11 +217,14 @@ class UpgradeTest {
         assertThat(client.apps().replicaSets().inNamespace("kube-system").list().getItems())
                 .extracting(set -> set.getMetadata().getName())
                 .containsExactlyInAnyOrder("traefik-current", "own");
-        assertThat(client.apps().deployments().inNamespace("kube-system").list().getItems()).hasSize(deployments);
-        assertThat(client.secrets().inNamespace("kube-system").list().getItems()).isEmpty();
+        assertThat(client.apps().deployments().inNamespace("kube-system").list().getItems())
+                .hasSize(deployments);
+        assertThat(client.secrets().inNamespace("kube-system").list().getItems())
+                .isEmpty();
     }
 
     private void create(Class<? extends HasMetadata> kind, String name, String labels, String rest) {
-        api.create(Json.read("metadata: {namespace: kube-system, name: %s, labels: %s}\n%s".formatted(name, labels, rest), kind));
+        api.create(Json.read(
+                "metadata: {namespace: kube-system, name: %s, labels: %s}\n%s".formatted(name, labels, rest), kind));
     }
 }

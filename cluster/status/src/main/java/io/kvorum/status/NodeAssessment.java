@@ -153,8 +153,7 @@ final class NodeAssessment {
     /** Compares each server's clock with the median one, so that all servers name the same one. */
     private List<HealthProblem> clocks() {
         List<Observation.Server> measured = servers.stream()
-                .filter(server ->
-                        server.report() != null)
+                .filter(server -> server.report() != null)
                 .sorted(Comparator.comparing(Observation.Server::clockAhead))
                 .toList();
         return measured.stream()

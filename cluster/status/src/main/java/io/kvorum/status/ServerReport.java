@@ -40,9 +40,7 @@ record ServerReport(
     private static final int MAX_WAITING_PODS = 50;
 
     record Details(
-            ClusterStatus.Snapshots snapshots,
-            @Nullable Certificate nextExpiry,
-            List<Task> tasks) {}
+            ClusterStatus.Snapshots snapshots, @Nullable Certificate nextExpiry, List<Task> tasks) {}
 
     /**
      * The server's findings about itself, and the values that are compared with other servers.
@@ -50,11 +48,7 @@ record ServerReport(
      * @param flags those that should be the same on all servers
      * @param virtualIps true for each one that this server holds, and false for the others
      */
-    record Host(
-            List<NodeProblem> problems,
-            Map<String, String> flags,
-            Map<String, Boolean> virtualIps,
-            Instant time) {
+    record Host(List<NodeProblem> problems, Map<String, String> flags, Map<String, Boolean> virtualIps, Instant time) {
         private ObjectNode json() {
             ObjectNode json = JsonNodeFactory.instance.objectNode().put("time", time.toString());
             json.set("problems", NodeProblemJson.write(problems));
@@ -69,7 +63,10 @@ record ServerReport(
             Map<String, Boolean> virtualIps = new TreeMap<>();
             json.path("virtualIps").forEachEntry((address, isHeld) -> virtualIps.put(address, isHeld.asBoolean(false)));
             return new Host(
-                    NodeProblemJson.read(json.path("problems")), flags, virtualIps, Instant.parse(json.path("time").asString("")));
+                    NodeProblemJson.read(json.path("problems")),
+                    flags,
+                    virtualIps,
+                    Instant.parse(json.path("time").asString("")));
         }
     }
 

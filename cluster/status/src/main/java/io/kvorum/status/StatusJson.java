@@ -3,7 +3,6 @@ package io.kvorum.status;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.HealthProblem.Severity;
-import io.kvorum.model.health.ProblemKind;
 import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.status.ClusterStatus.Datastore;
 import io.kvorum.status.ClusterStatus.Health;

@@ -61,7 +61,8 @@ class StatusJsonTest {
 
     @Test
     void reportKeepsItsFieldsAndToleratesMissingOnes() {
-        assertThat(ServerReport.of(json("{\"name\":\"a\",\"future\":1,\"host\":{\"time\":\"2026-05-01T12:00:00Z\"}}")).json())
+        assertThat(ServerReport.of(json("{\"name\":\"a\",\"future\":1,\"host\":{\"time\":\"2026-05-01T12:00:00Z\"}}"))
+                        .json())
                 .hasToString(EMPTY_REPORT);
     }
 

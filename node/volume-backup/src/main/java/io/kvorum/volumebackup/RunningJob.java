@@ -143,9 +143,7 @@ final class RunningJob {
             return switch (job.kind()) {
                 case BACKUP ->
                     GroupBackup.saveAll(
-                            context,
-                            Duration.ofSeconds(job.limitSeconds()),
-                            results -> sendPartial(server, results));
+                            context, Duration.ofSeconds(job.limitSeconds()), results -> sendPartial(server, results));
                 case RESTORE -> new VolumeRestore(context).restoreAll();
                 case CLEAN_UP -> new VolumeRestore(context).cleanUp(environment.replaced());
                 case INSPECT -> new VolumeRestore(context).inspect();

@@ -1,9 +1,9 @@
 package io.kvorum.engine;
 
-import io.kvorum.engine.entry.MemberQuery;
 import io.kvorum.backend.BackendException;
 import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.engine.entry.ClusterVersion;
+import io.kvorum.engine.entry.MemberQuery;
 import io.kvorum.engine.lease.ForwardedRenewals;
 import io.kvorum.engine.lease.LeaseExpiry;
 import io.kvorum.engine.lease.Leases;

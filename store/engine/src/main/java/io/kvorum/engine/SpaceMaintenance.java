@@ -64,9 +64,7 @@ public final class SpaceMaintenance implements AutoCloseable {
     }
 
     private Bytes ask(MemberId member, Bytes query) {
-        return member.equals(log.self())
-                ? defragmenter.answer(query)
-                : log.ask(member, query, QUERY_TIMEOUT);
+        return member.equals(log.self()) ? defragmenter.answer(query) : log.ask(member, query, QUERY_TIMEOUT);
     }
 
     /** Disarms the NOSPACE alarms that no longer apply. Another member that still exceeds its quota keeps or raises its own alarm. */

@@ -85,7 +85,9 @@ final class PageData {
         }
         List.of("problemDetails", "advice", "acknowledged").forEach(field -> removeNames(copy, field));
         copy.path("changes").forEach(change -> removeNames((ObjectNode) change, "problems"));
-        StatusJson.problemList(copy.path("problemDetails")).stream().map(HealthProblem::message).forEach(copy.putArray("problems")::add);
+        StatusJson.problemList(copy.path("problemDetails")).stream()
+                .map(HealthProblem::message)
+                .forEach(copy.putArray("problems")::add);
         if (copy.path("backups") instanceof ObjectNode backups) {
             backups.remove("volumes");
         }

@@ -1,7 +1,6 @@
 package io.kvorum.controllers.restore;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
@@ -15,13 +14,11 @@ import io.kvorum.client.objects.PodState;
 import io.kvorum.client.reconcile.Result;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.KeyedController;
-import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.Owners;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**

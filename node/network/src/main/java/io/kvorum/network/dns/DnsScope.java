@@ -1,9 +1,6 @@
 package io.kvorum.network.dns;
 
-import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
@@ -11,8 +8,6 @@ import io.kvorum.client.objects.BuiltInDns;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decides whether this node runs a DNS server, and for which cluster IPs. Create it before the informers start. Thread-safe. */
 public final class DnsScope {
@@ -36,7 +31,10 @@ public final class DnsScope {
 
     /** Returns true if the built-in server is the cluster's DNS server now. */
     public boolean isBuiltIn() {
-        return isEnabled && services.find(BuiltInDns.SERVICE).filter(BuiltInDns::isForPods).isEmpty();
+        return isEnabled
+                && services.find(BuiltInDns.SERVICE)
+                        .filter(BuiltInDns::isForPods)
+                        .isEmpty();
     }
 
     /** Returns the cluster IPs whose queries the built-in server receives now. */

@@ -53,8 +53,7 @@ final class AddressConflicts {
                     "The host %s also answers for the virtual IP %s. Remove the address from that host, or exclude it from proxy ARP."
                             .formatted(host, address.getHostAddress()));
         } else {
-            entry.log(
-                    "not taking the virtual IP, because another host answers for it");
+            entry.log("not taking the virtual IP, because another host answers for it");
         }
     }
 

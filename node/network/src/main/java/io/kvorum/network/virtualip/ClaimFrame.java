@@ -68,11 +68,8 @@ record ClaimFrame(int clusterId, List<Mac> interfaces, List<Entry> entries, long
             }
             return interfaces.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new ClaimFrame(
-                            clusterId,
-                            List.copyOf(interfaces),
-                            List.copyOf(entries),
-                            frame.getLong()));
+                    : Optional.of(
+                            new ClaimFrame(clusterId, List.copyOf(interfaces), List.copyOf(entries), frame.getLong()));
         } catch (BufferUnderflowException | IndexOutOfBoundsException | UnknownHostException malformed) {
             return Optional.empty();
         }

@@ -1,15 +1,14 @@
 package io.kvorum.engine.defrag;
 
-import io.kvorum.engine.entry.MemberQuery;
 import io.kvorum.engine.entry.ByteReader;
 import io.kvorum.engine.entry.ByteWriter;
+import io.kvorum.engine.entry.MemberQuery;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.task.Threads;
 import io.kvorum.store.StoreException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

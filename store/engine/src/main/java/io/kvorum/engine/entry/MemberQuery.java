@@ -19,7 +19,10 @@ public enum MemberQuery {
 
     public static MemberQuery of(Bytes query) {
         long first = new ByteReader(query).number();
-        return Arrays.stream(values()).filter(kind -> kind.code == first).findFirst().orElse(HASH);
+        return Arrays.stream(values())
+                .filter(kind -> kind.code == first)
+                .findFirst()
+                .orElse(HASH);
     }
 
     /** Returns a reader of the numbers after the code. */

@@ -1,8 +1,6 @@
 package io.kvorum.engine.lease;
 
 import io.kvorum.engine.entry.MemberQuery;
-import io.kvorum.engine.entry.ByteReader;
-import io.kvorum.engine.entry.ByteWriter;
 import io.kvorum.model.Bytes;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.raft.Leadership;
@@ -10,7 +8,6 @@ import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.MemberId;
 import io.kvorum.raft.ReplicatedLog;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -49,7 +46,8 @@ public final class ForwardedRenewals {
             return false;
         }
         try {
-            return asking.apply(leader, MemberQuery.LEASE_RENEWAL.with(id.value())).equals(RENEWED);
+            return asking.apply(leader, MemberQuery.LEASE_RENEWAL.with(id.value()))
+                    .equals(RENEWED);
         } catch (LogUnavailable _) {
             return false;
         } finally {

@@ -2,8 +2,6 @@ package io.kvorum.engine.defrag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.engine.entry.ClusterVersion;
-import io.kvorum.engine.lease.ForwardedRenewals;
 import io.kvorum.model.Bytes;
 import io.kvorum.raft.Leadership;
 import io.kvorum.raft.LogUnavailable;

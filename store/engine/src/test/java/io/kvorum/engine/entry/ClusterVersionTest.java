@@ -3,25 +3,23 @@ package io.kvorum.engine.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.stream.Stream;
 import io.kvorum.engine.SimulatedLog;
 import io.kvorum.engine.TestStore;
 import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.engine.state.CurrentReplica;
 import io.kvorum.engine.state.LayeredState;
 import io.kvorum.model.Bytes;
-import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Command;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.storage.Changes;
 import io.kvorum.raft.LogPosition;
 import io.kvorum.raft.LogUnavailable;
-import io.kvorum.store.StoreException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +28,8 @@ class ClusterVersionTest {
         throw new LogUnavailable("off");
     });
     private static final OptionalLong SECOND = ClusterVersion.ask(_ -> Bytes.wrap(new byte[] {1}));
-    private static final OptionalLong THIS = ClusterVersion.ask(_ -> new ClusterVersion(List::of, () -> 0, _ -> {}).answer());
+    private static final OptionalLong THIS =
+            ClusterVersion.ask(_ -> new ClusterVersion(List::of, () -> 0, _ -> {}).answer());
 
     @TempDir
     private Path directory;
@@ -67,7 +66,8 @@ class ClusterVersionTest {
                     query.number(Long.MAX_VALUE - below);
                     return MemberQuery.of(query.toBytes());
                 }))
-                .containsExactly(MemberQuery.VERSION, MemberQuery.LEASE_RENEWAL, MemberQuery.DEFRAGMENTATION, MemberQuery.HASH);
+                .containsExactly(
+                        MemberQuery.VERSION, MemberQuery.LEASE_RENEWAL, MemberQuery.DEFRAGMENTATION, MemberQuery.HASH);
     }
 
     @Test
@@ -124,11 +124,7 @@ class ClusterVersionTest {
         long before = recorded.get();
         held.holdWhile(() -> true);
         held.update();
-        new ClusterVersion(
-                        () -> List.of(ClusterVersion.ask(
-                                _ -> held.answer())),
-                        recorded::get,
-                        recorded::set)
+        new ClusterVersion(() -> List.of(ClusterVersion.ask(_ -> held.answer())), recorded::get, recorded::set)
                 .update();
         assertThat(recorded).hasValue(before);
 

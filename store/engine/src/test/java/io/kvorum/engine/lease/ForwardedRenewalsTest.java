@@ -38,8 +38,8 @@ class ForwardedRenewalsTest {
         try (EmbeddedStore leader =
                 EmbeddedStore.open(EngineConfig.in(directory), log, InstantSource.system(), nanos::get)) {
             Leases leases = leader.leases();
-            ForwardedRenewals follower = follower(question ->
-                    ForwardedRenewals.answer(question, leases::renewInMemory));
+            ForwardedRenewals follower =
+                    follower(question -> ForwardedRenewals.answer(question, leases::renewInMemory));
             leases.grant(LEASE, 60, AuthCheck.ANYONE);
             // A member that learns of its election later would add a grace period to the lease.
             CommitTest.await(() -> follower.renewAtLeader(LEASE));

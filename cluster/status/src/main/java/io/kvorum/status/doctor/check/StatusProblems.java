@@ -1,6 +1,5 @@
 package io.kvorum.status.doctor.check;
 
-import java.util.Optional;
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.status.StatusJson;
@@ -11,6 +10,7 @@ import io.kvorum.status.workload.WorkloadName;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -87,7 +87,8 @@ record StatusProblems(String self, Fact<List<HealthProblem>> problems, List<Heal
     private static List<HealthProblem> unmeasured(
             List<HealthProblem> all, CheckResult result, List<CheckResult> measured) {
         return all.stream()
-                .filter(problem -> kind(problem).map(ProblemKind::check).orElse("service").equals(result.check()))
+                .filter(problem ->
+                        kind(problem).map(ProblemKind::check).orElse("service").equals(result.check()))
                 .filter(problem -> !isMeasured(problem, result, measured))
                 .toList();
     }
@@ -129,7 +130,8 @@ record StatusProblems(String self, Fact<List<HealthProblem>> problems, List<Heal
                             .map(StatusProblems::inspect)
                             .orElse(command));
         }
-        String others = kind(problem).filter(kind -> kind.scope().isOfOneNode()).isPresent() ? "each of these nodes" : self;
+        String others =
+                kind(problem).filter(kind -> kind.scope().isOfOneNode()).isPresent() ? "each of these nodes" : self;
         return new Finding(
                 severity, text, problem.action(), problem.node().isEmpty() ? others : problem.node(), command);
     }
