@@ -143,7 +143,7 @@ final class RunningServer implements AutoCloseable {
                                         AUDIENCE,
                                         clock,
                                         () -> UUID.randomUUID().toString())
-                                .with(ServiceAccountArguments.overrides(given), () -> false),
+                                .with(ServiceAccountArguments.overrides(given)),
                         () -> kubeletTls,
                         node -> tunnels.containsKey(node) ? OptionalInt.of(tunnels.get(node)) : OptionalInt.empty(),
                         new ReloadableKeyManager(frontProxyCa.issue(LeafProfile.client("system:auth-proxy"))),

@@ -30,7 +30,6 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -106,8 +105,7 @@ public final class ApiServerFactory {
             Audit audit,
             TaskRegistry tasks,
             Supplier<List<String>> liveServers,
-            Supplier<List<String>> storeAddresses,
-            BooleanSupplier hasEarlierRelease) {
+            Supplier<List<String>> storeAddresses) {
         String issuer = "https://kubernetes.default.svc." + settings.network().clusterDomain();
         var tokens = new ServiceAccountTokens(
                         certificates.serviceAccountKeys(),
@@ -115,7 +113,7 @@ public final class ApiServerFactory {
                         issuer,
                         clock,
                         () -> UUID.randomUUID().toString())
-                .with(apiSettings.tokens(), hasEarlierRelease);
+                .with(apiSettings.tokens());
         String address = UrlHost.of(settings.advertisedAddress());
         int port = settings.advertised().getPort();
         var server = new ApiServer(

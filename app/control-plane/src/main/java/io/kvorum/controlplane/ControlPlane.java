@@ -96,19 +96,22 @@ public final class ControlPlane {
                 clock);
     }
 
-    /**
-     * Starts the API server in this process. The caller provides the listener.
-     *
-     * @param tunnels connections to kubelets that cannot be reached directly
-     * @param seal encrypts Secrets at rest
-     * @param hasEarlierRelease true while another server ignores the arguments for service account tokens
-     */
     public ApiServer startApi(
             Store store,
             ClusterMembership servers,
             KubeletTunnels tunnels,
             ValueEncryption seal,
-            BooleanSupplier hasEarlierRelease) {
+            BooleanSupplier unused) {
+        return startApi(store, servers, tunnels, seal);
+    }
+
+    /**
+     * Starts the API server in this process. The caller provides the listener.
+     *
+     * @param tunnels connections to kubelets that cannot be reached directly
+     * @param seal encrypts Secrets at rest
+     */
+    public ApiServer startApi(Store store, ClusterMembership servers, KubeletTunnels tunnels, ValueEncryption seal) {
         var api = new ApiServerFactory(settings, apiSettings, certificates, tunnels, metrics, clock);
         Registry registry = parts.started("registry", api.registry(store, seal));
         registry.holdAllKinds();
@@ -117,14 +120,7 @@ public final class ControlPlane {
         Audit audit = parts.started("audit log", Audit.open(apiSettings.audit(), clock, metrics));
         ApiServer server = parts.started(
                 "API server",
-                api.apiServer(
-                        registry,
-                        store,
-                        audit,
-                        taskRegistry,
-                        own::allServers,
-                        servers::etcdAddresses,
-                        hasEarlierRelease));
+                api.apiServer(registry, store, audit, taskRegistry, own::allServers, servers::etcdAddresses));
         withdrawal = () -> own.withdraw(server::updateEndpoints);
         return server;
     }

@@ -110,8 +110,7 @@ public final class LocalControlPlane implements AutoCloseable {
                 store,
                 new EtcdMembership(directory, store, member, api.getPort(), true),
                 KubeletTunnels.none(),
-                ValueEncryption.none(),
-                () -> false);
+                ValueEncryption.none());
         var listener = parts.started(
                 "HTTPS listener",
                 new HttpsServer(

@@ -85,7 +85,7 @@ final class RevocationServer implements AutoCloseable {
         etcd.members()
                 .describeSelf(member.name(), List.of("https://127.0.0.1:2380"), List.of("https://127.0.0.1:2379"));
         var membership = new EtcdMembership(directory, etcd, member, address.getPort(), true);
-        ApiServer api = plane.startApi(store, membership, KubeletTunnels.none(), ValueEncryption.none(), () -> false);
+        ApiServer api = plane.startApi(store, membership, KubeletTunnels.none(), ValueEncryption.none());
         cluster = new ClusterApi(api, certificates.supervisor());
         revoked = api.revokedNodes();
         volumes = new VolumeService(

@@ -35,7 +35,7 @@ final class ServerKeyReports implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerKeyReports.class);
     /**
      * The prefix of the report keys, which is followed by the member's ID. Each value looks like {@code {"node": "h1", "revision": 17,
-     * "hash": ..., "providerKeys": [fingerprint, ...]}}. Releases that ignore {@code encryption-provider-config} omit the last field.
+     * "hash": ..., "providerKeys": [fingerprint, ...]}}.
      */
     private static final String PREFIX = "/kvorum/secrets-encryption-servers/";
 
@@ -131,11 +131,10 @@ final class ServerKeyReports implements AutoCloseable {
     void await(EncryptionState state, Duration timeout) {
         List<String> missing = missing(state, timeout);
         if (!missing.isEmpty()) {
-            throw new KeyChangeRejected(
-                    ("%s has not loaded the current encryption keys after %d s; it may be down or run an older "
-                                    + "version. Start it, or remove it from the cluster (kubectl delete node), then run the command "
-                                    + "again. No data is lost")
-                            .formatted(String.join(", ", missing), timeout.toSeconds()));
+            throw new KeyChangeRejected(("%s has not loaded the current encryption keys after %d s; it may be down. "
+                            + "Start it, or remove it from the cluster (kubectl delete node), then run the command "
+                            + "again. No data is lost")
+                    .formatted(String.join(", ", missing), timeout.toSeconds()));
         }
     }
 

@@ -273,7 +273,12 @@ public enum ProblemKind {
             REPORTED,
             "Run `du -xh -d 2 | sort -h` in that directory to find what uses the space. `k3s crictl rmi --prune` removes unused images.",
             new Doctor("disk", "du -xh -d 2 /var/lib/rancher/k3s | sort -h | tail")),
-    DISK_NOT_MOUNTED("DiskNotMounted", WARNING, REPORTED, "Mount the disk on that node. Nothing is written to the directory until then.", new Doctor("disk", "mount -a")),
+    DISK_NOT_MOUNTED(
+            "DiskNotMounted",
+            WARNING,
+            REPORTED,
+            "Mount the disk on that node. Nothing is written to the directory until then.",
+            new Doctor("disk", "mount -a")),
     INODES_LOW(
             "InodesLow",
             WARNING,

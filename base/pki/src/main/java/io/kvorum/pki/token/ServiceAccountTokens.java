@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -38,7 +37,6 @@ public final class ServiceAccountTokens {
     private final InstantSource clock;
     private final Supplier<String> ids;
     private final TokenOverrides overrides;
-    private final BooleanSupplier mustIssueDefaults;
 
     /**
      * @param signer RSA or EC P-256, with which new tokens are signed
@@ -56,11 +54,9 @@ public final class ServiceAccountTokens {
         this.clock = clock;
         this.ids = ids;
         this.overrides = TokenOverrides.NONE;
-        this.mustIssueDefaults = () -> true;
     }
 
-    private ServiceAccountTokens(
-            ServiceAccountTokens defaults, TokenOverrides overrides, BooleanSupplier mustIssueDefaults) {
+    private ServiceAccountTokens(ServiceAccountTokens defaults, TokenOverrides overrides) {
         this.signer = defaults.signer;
         Map<String, VerificationKey> byId = new LinkedHashMap<>();
         Stream.concat(overrides.signer().map(KeyPair::getPublic).stream(), overrides.keys().stream())
@@ -72,18 +68,11 @@ public final class ServiceAccountTokens {
         this.clock = defaults.clock;
         this.ids = defaults.ids;
         this.overrides = overrides;
-        this.mustIssueDefaults = mustIssueDefaults;
     }
 
-    /**
-     * Applies an operator's settings. Tokens with the default issuer, audiences and key stay valid, because pods and Secrets hold them.
-     *
-     * @param mustIssueDefaults true while another server accepts only such tokens
-     */
-    public ServiceAccountTokens with(TokenOverrides overrides, BooleanSupplier mustIssueDefaults) {
-        return overrides.equals(TokenOverrides.NONE)
-                ? this
-                : new ServiceAccountTokens(this, overrides, mustIssueDefaults);
+    /** Applies an operator's settings. Tokens with the default issuer, audiences and key stay valid, because pods and Secrets hold them. */
+    public ServiceAccountTokens with(TokenOverrides overrides) {
+        return overrides.equals(TokenOverrides.NONE) ? this : new ServiceAccountTokens(this, overrides);
     }
 
     /** Returns the audiences of a token for the API server. */
@@ -103,13 +92,8 @@ public final class ServiceAccountTokens {
         String id = ids.get();
         Instant now = Instant.ofEpochSecond(clock.instant().getEpochSecond());
         Instant expiresAt = now.plus(grant.lifetime());
-        boolean usesDefaults = mustIssueDefaults.getAsBoolean();
-        ObjectNode payload = ClaimsJson.payload(grant, usesDefaults ? issuer : configuredIssuer(), id, now);
-        if (usesDefaults && grant.audiences().equals(apiAudiences())) {
-            defaultAudiences().forEach(payload.putArray("aud")::add);
-        }
-        return new Issued(
-                sign(payload, usesDefaults ? signer : overrides.signer().orElse(signer)), id, expiresAt);
+        ObjectNode payload = ClaimsJson.payload(grant, configuredIssuer(), id, now);
+        return new Issued(sign(payload, overrides.signer().orElse(signer)), id, expiresAt);
     }
 
     /** @param audiences the accepted audiences; the token must contain at least one */

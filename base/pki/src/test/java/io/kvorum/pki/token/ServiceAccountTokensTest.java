@@ -140,12 +140,12 @@ class ServiceAccountTokensTest {
     }
 
     @Test
-    void overridesKeepTokensValidOnAllServersDuringAnUpgrade() throws Exception {
-        ServiceAccountTokens earlier = tokens(keys("EC"), List.of());
+    void tokensThatWereIssuedWithoutOverridesStayValid() throws Exception {
+        ServiceAccountTokens defaults = tokens(keys("EC"), List.of());
         List<String> api = List.of("api");
         var overrides = new TokenOverrides(
                 List.of("https://id.example"), api, Optional.of(keys("EC")), List.of(), Optional.empty());
-        ServiceAccountTokens upgraded = earlier.with(overrides, () -> false);
+        ServiceAccountTokens configured = defaults.with(overrides);
         var grant = new TokenGrant(
                 "web",
                 grant().serviceAccount(),
@@ -156,15 +156,23 @@ class ServiceAccountTokensTest {
                 Duration.ofHours(1),
                 Optional.empty());
 
-        String during = earlier.with(overrides, () -> true).issue(grant).token();
-        assertThat(earlier.verify(during, AUDIENCES)).isInstanceOf(Valid.class);
-        assertThat(upgraded.verify(during, api)).isInstanceOf(Valid.class);
-        assertThat(upgraded.verify(during, List.of("vault"))).isNotInstanceOf(Valid.class);
-        assertThat(upgraded.verify(earlier.issue(grant()).token(), api)).isNotInstanceOf(Valid.class);
+        String before = defaults.issue(new TokenGrant(
+                        "web",
+                        grant().serviceAccount(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        defaults.apiAudiences(),
+                        Duration.ofHours(1),
+                        Optional.empty()))
+                .token();
+        assertThat(configured.verify(before, api)).isInstanceOf(Valid.class);
+        assertThat(configured.verify(before, List.of("vault"))).isNotInstanceOf(Valid.class);
+        assertThat(configured.verify(defaults.issue(grant()).token(), api)).isNotInstanceOf(Valid.class);
 
-        String after = upgraded.issue(grant).token();
-        assertThat(upgraded.verify(after, api)).isInstanceOf(Valid.class);
-        assertThat(earlier.verify(after, api)).isNotInstanceOf(Valid.class);
+        String after = configured.issue(grant).token();
+        assertThat(configured.verify(after, api)).isInstanceOf(Valid.class);
+        assertThat(defaults.verify(after, api)).isNotInstanceOf(Valid.class);
     }
 
     private ServiceAccountTokens tokens(KeyPair signer, List<KeyPair> earlier) {
