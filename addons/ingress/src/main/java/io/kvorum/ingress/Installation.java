@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.Json;
 import io.kvorum.client.ObjectApi;
+import io.kvorum.model.release.RemoveAfter;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
@@ -177,6 +178,7 @@ final class Installation {
     }
 
     /** Release 1.1.0 ignores some values unless {@code defersObjects} is false. */
+    @RemoveAfter("1.2")
     static ObjectNode storedForm(ObjectNode values) {
         return Json.object().put("defersObjects", false).set("values", values);
     }

@@ -93,7 +93,7 @@ public final class ServerJoin {
     /**
      * Sends a GET request to the server to join, with the same patience as the join.
      *
-     * @return empty if the server rejects it, because it runs an earlier release or for a reason that the join reports
+     * @return empty if the server rejects it, because it is a witness or for a reason that the join reports
      */
     public static <T> Optional<T> request(JoinSettings settings, String path, Class<T> type)
             throws InterruptedException {

@@ -16,7 +16,7 @@ case $1 in
     exit 1
     ;;
   before-resync-target)
-    # A failure prevents the resynchronization. A device that an earlier release attached has no links.
+    # A failure prevents the resynchronization. A device stays attached through upgrades, so it may have no links.
     echo >>"$device/resynchronizations" || exit 1
     [ -L "$device/directory" ] || exit 0
     # A copy in logical volumes outlasts its directory.
