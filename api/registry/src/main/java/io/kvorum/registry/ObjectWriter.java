@@ -23,7 +23,6 @@ import io.kvorum.registry.request.WriteScope;
 import io.kvorum.registry.service.ServiceAllocator;
 import io.kvorum.registry.storage.ObjectFormat;
 import io.kvorum.registry.storage.Reservation;
-import io.kvorum.registry.storage.StoredValue;
 import io.kvorum.registry.storage.Transactions;
 import io.kvorum.registry.storage.Transactions.Outcome;
 import io.kvorum.registry.storage.Transactions.Write;
@@ -323,7 +322,7 @@ final class ObjectWriter {
                 next,
                 old,
                 new StoredObject(path.key(), value, current.revision()),
-                new Write(path.key(), current.revision(), StoredValue.updated(value, current), reservation));
+                new Write(path.key(), current.revision(), value, reservation));
     }
 
     private Reservation reserve(Kind kind, @Nullable ObjectNode next, @Nullable ObjectNode old) {

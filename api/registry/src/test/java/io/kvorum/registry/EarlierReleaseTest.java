@@ -1,6 +1,7 @@
 package io.kvorum.registry;
 
 import static io.kvorum.registry.Cluster.json;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.apimachinery.tree.Tree;
@@ -10,6 +11,15 @@ import io.kvorum.model.KeyRange;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.registry.storage.ObjectFormat;
 import io.kvorum.store.Consistency;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.params.provider.ValueSource;
+import io.kvorum.registry.request.ObjectPath;
+import io.kvorum.registry.request.WriteScope;
+import io.kvorum.registry.request.WriteOptions;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -38,9 +48,12 @@ class EarlierReleaseTest {
         ObjectNode object = json("""
                 {'kind':'%s','apiVersion':'%s','metadata':{'name':'old','namespace':'default','uid':'u','generation':3,
                  'creationTimestamp':'2026-01-01T00:00:00Z'},%s}""".formatted(type.kind(), type.groupVersion().apiVersion(), content));
-        Operation put = new Operation.Put(cluster.path(type, "old").key(), Bytes.utf8(object.toString()));
-        cluster.store.txn(new Operation.Txn(List.of(), List.of(put), List.of()), null);
+        put(cluster.path(type, "old"), Bytes.utf8(object.toString()));
         return object;
+    }
+
+    private void put(ObjectPath path, Bytes value) {
+        cluster.store.txn(new Operation.Txn(List.of(), List.of(new Operation.Put(path.key(), value)), List.of()), null);
     }
 
     private ObjectNode stored(ResourceType type) {
@@ -95,14 +108,53 @@ class EarlierReleaseTest {
     }
 
     @Test
-    void anUnchangedTemplateStaysInTheStoreAsTheEarlierReleaseWroteIt() {
-        ObjectNode original = store(cluster.deployments, "'spec':{" + WORKLOAD + "},'status':{}");
+    void anUpdateStoresTheCurrentFormOfAnUnchangedTemplate() {
+        store(cluster.deployments, "'spec':{" + WORKLOAD + "},'status':{}");
+        JsonNode served = cluster.get(cluster.deployments, "old").at("/spec/template");
 
         cluster.update(cluster.deployments, "old", EarlierReleaseTest::labelled);
 
-        assertThat(Tree.text(stored(cluster.deployments), "metadata", "labels", "team"))
-                .isEqualTo("a");
-        assertThat(stored(cluster.deployments).at("/spec/template")).isEqualTo(original.at("/spec/template"));
+        assertThat(stored(cluster.deployments).at("/spec/template")).isEqualTo(served);
+    }
+
+    /** The objects are written one at a time, so the store has every mixture of forms that a controller can meet. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 5})
+    void storedWorkloadsKeepMatchingTheirHistoryWhileTheyAreWritten(int format) throws IOException {
+        Map<String, ObjectPath> objects = storeSample(format);
+        JsonNode web = template(objects.get("Deployment"));
+        JsonNode till = template(objects.get("StatefulSet"));
+
+        for (ObjectPath written : objects.values()) {
+            cluster.registry.update(written, WriteScope.OBJECT, EarlierReleaseTest::labelled, WriteOptions.PLAIN);
+
+            assertThat(List.of("Deployment", "ReplicaSet", "StatefulSet", "ControllerRevision"))
+                    .map(kind -> template(objects.get(kind)))
+                    .containsExactly(web, web, till, till);
+        }
+    }
+
+    /** Stores the values of a sample, which the README in {@code stored-data} of app/server describes. Returns their paths by kind. */
+    private Map<String, ObjectPath> storeSample(int format) throws IOException {
+        Map<String, ObjectPath> paths = new TreeMap<>();
+        try (InputStream sample = getClass().getResourceAsStream("workloads-format-%d.txt".formatted(format))) {
+            new String(sample.readAllBytes(), UTF_8).lines().map(Bytes::utf8).forEach(value -> {
+                ObjectNode object = ObjectFormat.parse(value);
+                String kind = Tree.text(object, "kind");
+                ResourceType type = Cluster.type("apps/v1", kind.toLowerCase(Locale.ROOT) + "s");
+                paths.put(kind, new ObjectPath(type, "shop", Tree.text(object, "metadata", "name")));
+                put(paths.get(kind), value);
+            });
+        }
+        return paths;
+    }
+
+    /** Returns the served pod template without the fields that controllers add to their history. */
+    private JsonNode template(ObjectPath path) {
+        ObjectNode object = cluster.registry.tree(path.type(), cluster.registry.get(path).object());
+        var template = (ObjectNode) object.at(object.has("data") ? "/data/spec/template" : "/spec/template");
+        template.withObject("/metadata/labels").remove("pod-template-hash");
+        return template.without("$patch");
     }
 
     @Test
@@ -119,13 +171,13 @@ class EarlierReleaseTest {
     }
 
     @Test
-    void emptyEndpointSliceIsServedWithNullListsButStoredWithoutThem() {
+    void omittedListsOfAnEndpointSliceAreServedAndThenStoredAsNull() {
         ResourceType slices = Cluster.type("discovery.k8s.io/v1", "endpointslices");
         store(slices, "'addressType':'IPv4'");
+        assertThat(cluster.get(slices, "old").path("endpoints").isNull()).isTrue();
 
         cluster.update(slices, "old", EarlierReleaseTest::labelled);
 
-        assertThat(cluster.get(slices, "old").path("endpoints").isNull()).isTrue();
-        assertThat(stored(slices).propertyNames()).doesNotContain("endpoints", "ports");
+        assertThat(stored(slices).path("endpoints").isNull()).isTrue();
     }
 }

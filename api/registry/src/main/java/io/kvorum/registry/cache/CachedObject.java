@@ -35,7 +35,7 @@ public final class CachedObject {
         this.revision = object.revision().value();
         this.length = object.value().length();
         this.heapBytes = HeapEstimate.of(object.value(), isDecoded);
-        this.isAsStored = object.value().equals(object.original());
+        this.isAsStored = object.isAsStored();
         this.value = object.value();
     }
 

@@ -4,31 +4,33 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.ManagedFieldsText;
 import io.kvorum.model.Revision;
+import io.kvorum.mvcc.KeyValue;
 import org.jspecify.annotations.Nullable;
 
 /** The stored bytes of an object at one revision. Immutable. */
 public final class StoredObject {
     private final Key key;
     private final Bytes value;
-    private final Bytes original;
+    private final boolean isAsStored;
     private final Revision revision;
     private final @Nullable CachedObject entry;
 
     public StoredObject(Key key, Bytes value, Revision revision) {
-        this(key, value, value, revision);
+        this(key, value, true, revision, null);
     }
 
-    public StoredObject(Key key, Bytes value, Bytes original, Revision revision) {
-        this(key, value, original, revision, null);
+    /** @param json the item's value after decryption and conversion */
+    StoredObject(KeyValue item, Bytes json) {
+        this(item.key(), json, json.equals(item.value()), item.modified(), null);
     }
 
     StoredObject(CachedObject entry, Bytes value) {
-        this(entry.key(), value, value, entry.revision(), entry);
+        this(entry.key(), value, true, entry.revision(), entry);
     }
 
-    private StoredObject(Key key, Bytes value, Bytes original, Revision revision, @Nullable CachedObject entry) {
+    private StoredObject(Key key, Bytes value, boolean isAsStored, Revision revision, @Nullable CachedObject entry) {
         this.entry = entry;
-        this.original = original;
+        this.isAsStored = isAsStored;
         this.key = key;
         this.value = value;
         this.revision = revision;
@@ -48,9 +50,9 @@ public final class StoredObject {
         return value;
     }
 
-    /** The bytes before they were converted from the form of an earlier release. The watch cache does not keep them. */
-    public Bytes original() {
-        return original;
+    /** Returns false if the value was decrypted or converted when it was read for the watch cache. */
+    boolean isAsStored() {
+        return isAsStored;
     }
 
     /** Returns the revision of the last change, which is the object's resourceVersion. */

@@ -22,7 +22,7 @@ public record ValueReader(Function<KeyValue, Bytes> toJson, Function<StoreExcept
     @Nullable
     StoredObject read(KeyValue item) {
         try {
-            return new StoredObject(item.key(), toJson.apply(item), item.value(), item.modified());
+            return new StoredObject(item, toJson.apply(item));
         } catch (UnreadableValue e) {
             LOG.atWarn()
                     .addKeyValue("key", item.key())

@@ -10,6 +10,7 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.JsonSpans;
 import io.kvorum.model.Revision;
 import io.kvorum.registry.cache.StoredObject;
+import io.kvorum.registry.migration.StoredForm;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -58,12 +59,8 @@ public final class ObjectFormat {
     public ObjectFormat(ResourceType type, Kind kind) {
         this.type = type;
         this.kind = kind;
-        this.head = head(type.kind(), type.groupVersion().apiVersion());
+        this.head = Bytes.utf8("{\"kind\":\"%s\",\"apiVersion\":\"%s\",\"metadata\":{".formatted(type.kind(), type.groupVersion().apiVersion()));
         this.conversion = kind.conversion(type);
-    }
-
-    static Bytes head(String kind, String apiVersion) {
-        return Bytes.utf8("{\"kind\":\"%s\",\"apiVersion\":\"%s\",\"metadata\":{".formatted(kind, apiVersion));
     }
 
     /** Returns the object in the served version, with its resourceVersion. The caller owns the tree. */

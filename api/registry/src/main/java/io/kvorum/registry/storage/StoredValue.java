@@ -7,8 +7,8 @@ import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.kinds.autoscaling.AutoscalerConversion;
 import io.kvorum.model.Bytes;
 import io.kvorum.mvcc.KeyValue;
-import io.kvorum.registry.cache.StoredObject;
 import io.kvorum.registry.cache.UnreadableValue;
+import io.kvorum.registry.migration.StoredForm;
 import io.kvorum.registry.request.ValueEncryption;
 import java.util.HashSet;
 import java.util.List;
@@ -24,10 +24,6 @@ import tools.jackson.databind.node.ObjectNode;
 public final class StoredValue {
     private static final Bytes PROTOBUF_MAGIC = Bytes.wrap(new byte[] {'k', '8', 's', 0});
     private static final Bytes SEALED = Bytes.utf8("k8s:enc:");
-    private static final List<Bytes> WITHOUT_NULLS = List.of(
-            ObjectFormat.head("EndpointSlice", "discovery.k8s.io/v1"),
-            ObjectFormat.head("ClusterRole", "rbac.authorization.k8s.io/v1"),
-            ObjectFormat.head("CSINode", "storage.k8s.io/v1"));
     private static final JsonFactory JSON = JsonFactory.builder().build();
 
     private StoredValue() {}
@@ -64,37 +60,6 @@ public final class StoredValue {
         return JsonText.stored(object);
     }
 
-    /**
-     * Returns the bytes to store for an object. Some kinds are stored without their null lists, because the controllers of earlier
-     * releases fail on such lists; {@link #toJson} adds the lists again.
-     */
-    static Bytes toStore(Bytes json) {
-        if (WITHOUT_NULLS.stream().noneMatch(json::startsWith) || !json.utf8().contains(":null")) {
-            return json;
-        }
-        ObjectNode object = ObjectFormat.parse(json);
-        object.removeNulls();
-        Tree.objectAt(object, "spec").ifPresent(ObjectNode::removeNulls);
-        return JsonText.stored(object);
-    }
-
-    /**
-     * Returns the bytes to store for an update. An unchanged pod template keeps the form in which an earlier release stored it. That
-     * release's controllers may still be running, or may run again after a rollback, and would treat a different form as a new template.
-     */
-    public static Bytes updated(Bytes value, StoredObject current) {
-        Bytes original = current.original();
-        if (original.equals(current.value())) {
-            return value;
-        }
-        ObjectNode next = ObjectFormat.parse(value);
-        ObjectNode asStored =
-                original.startsWith(PROTOBUF_MAGIC) ? fromProtobuf(original) : ObjectFormat.parse(original);
-        return StoredForm.restoreTemplate(next, ObjectFormat.parse(current.value()), asStored)
-                ? JsonText.stored(next)
-                : value;
-    }
-
     private static ObjectNode fromProtobuf(Bytes value) {
         ObjectNode object;
         try {
@@ -109,7 +74,7 @@ public final class StoredValue {
         return current(object);
     }
 
-    /** Converts the object to the current storage version if its older version has different fields. */
+    /** Converts the object to the current storage version if its own API version has different fields. */
     private static ObjectNode current(ObjectNode object) {
         boolean isOldAutoscaler = Tree.text(object, "apiVersion").equals("autoscaling/v1")
                 && Tree.text(object, "kind").equals("HorizontalPodAutoscaler");

@@ -126,7 +126,7 @@ public final class Transactions {
 
     public Outcome write(Write write, @Nullable Fence fence) {
         for (int tries = 1; ; tries++) {
-            Sealed sealed = write.value == null ? NOTHING : seal.seal(write.key, StoredValue.toStore(write.value));
+            Sealed sealed = write.value == null ? NOTHING : seal.seal(write.key, write.value);
             Outcome outcome = write(write, sealed, fence);
             boolean isFinal =
                     outcome instanceof Outcome.Written || sealed.compares().isEmpty() || tries >= SEAL_TRIES;
@@ -163,7 +163,6 @@ public final class Transactions {
     }
 
     private StoredObject stored(KeyValue item) {
-        Bytes original = seal.open(item.key(), item.value());
-        return new StoredObject(item.key(), StoredValue.toJson(original), original, item.modified());
+        return new StoredObject(item.key(), StoredValue.toJson(item, seal), item.modified());
     }
 }

@@ -1,4 +1,4 @@
-package io.kvorum.registry.storage;
+package io.kvorum.registry.migration;
 
 import io.kvorum.apimachinery.codec.Normalizer;
 import io.kvorum.apimachinery.tree.Tree;
@@ -13,12 +13,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Brings objects that an earlier release stored into the current form when they are read. Thread-safe.
+ * Converts stored objects to the current form when they are read. Formats 1 and 2 have spelled-out zero values and lack defaults, and
+ * formats 1 to 5 omit null lists. The conversion is repeatable, and the object's next write stores the result. Thread-safe.
  *
- * <p>Most objects can wait until they are next written. The exception is pod templates that controllers compare between objects: if
- * only one of a Deployment and its ReplicaSet had the current form, the pods would be replaced.
+ * <p>Pod templates are always converted, because controllers compare them between objects: if only one of a Deployment and its
+ * ReplicaSet had the current form, the pods would be replaced. Release 1.1.0 converts them in the same way.
  */
-final class StoredForm {
+public final class StoredForm {
     private static final Kinds KINDS = BuiltInKinds.load();
     private static final String APPS = "apps/v1";
     private static final String REVISION = "ControllerRevision";
@@ -26,7 +27,7 @@ final class StoredForm {
     private StoredForm() {}
 
     /** Whether an object with these top-level fields has to go through {@link #upgrade}. */
-    static boolean needsUpgrade(String apiVersion, String kind, Set<String> fields) {
+    public static boolean needsUpgrade(String apiVersion, String kind, Set<String> fields) {
         return apiVersion.equals(APPS)
                 || kind.equals("CSINode")
                 || type(apiVersion, kind)
@@ -35,7 +36,7 @@ final class StoredForm {
     }
 
     /** Upgrades the object in place. */
-    static void upgrade(ObjectNode object) {
+    public static void upgrade(ObjectNode object) {
         if (Tree.text(object, "apiVersion").equals(APPS)) {
             if (Tree.text(object, "kind").equals(REVISION)) {
                 upgradeRevision(object);
@@ -46,27 +47,8 @@ final class StoredForm {
         normalize(object);
     }
 
-    /**
-     * Puts the original pod template into an updated object if the update did not change the template.
-     *
-     * @param upgraded the original after {@link #upgrade}
-     * @return whether {@code next} was changed
-     */
-    static boolean restoreTemplate(ObjectNode next, ObjectNode upgraded, ObjectNode original) {
-        String spec = Tree.text(next, "kind").equals(REVISION) ? "/data/spec" : "/spec";
-        JsonNode template = original.at(spec).path("template");
-        if (Tree.text(next, "apiVersion").equals(APPS)
-                && template.isObject()
-                && next.at(spec) instanceof ObjectNode holder
-                && holder.path("template").equals(upgraded.at(spec).path("template"))) {
-            holder.set("template", template);
-            return true;
-        }
-        return false;
-    }
-
     /** Normalizes an object as the type that it names. */
-    static void normalize(ObjectNode object) {
+    public static void normalize(ObjectNode object) {
         type(object).ifPresent(type -> Normalizer.normalize(type.schema(), object));
     }
 
