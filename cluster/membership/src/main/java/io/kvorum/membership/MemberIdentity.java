@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public record MemberIdentity(MemberId id, String name, long clusterId) {
     private static final Logger LOG = LoggerFactory.getLogger(MemberIdentity.class);
-    /** A checksummed copy of the three files, which have no checksum because earlier releases read them. */
+    /** A checksummed copy of the three plain files, which takes precedence over them while it is intact. */
     private static final String BACKUP = "identity.backup";
 
     /**
@@ -54,23 +54,20 @@ public record MemberIdentity(MemberId id, String name, long clusterId) {
     }
 
     private static Optional<MemberIdentity> read(Path directory, String nodeName) {
-        Optional<Long> id = hex(directory.resolve("member-id"));
-        Optional<Long> cluster = hex(directory.resolve("cluster-id"));
-        Optional<MemberIdentity> backup = ChecksummedFile.read(directory.resolve(BACKUP))
+        return ChecksummedFile.read(directory.resolve(BACKUP))
                 .map(text -> text.split(" ", 3))
                 .map(fields -> new MemberIdentity(
                         new MemberId(HexFormat.fromHexDigitsToLong(fields[0])),
                         fields[2],
-                        HexFormat.fromHexDigitsToLong(fields[1])));
-        if (id.isEmpty() || cluster.isEmpty()) {
-            return backup;
-        }
-        String name = text(directory.resolve("name"))
-                .orElse("%s-%08x".formatted(nodeName, id.get().intValue()));
-        var found = new MemberIdentity(new MemberId(id.get()), name, cluster.get());
-        // After a rollback, an earlier release may have replaced the identity without updating the backup.
-        return backup.filter(copy -> copy.id().equals(found.id()) || copy.name().equals(name))
-                .or(() -> Optional.of(found));
+                        HexFormat.fromHexDigitsToLong(fields[1])))
+                .or(() -> readPlainFiles(directory, nodeName));
+    }
+
+    private static Optional<MemberIdentity> readPlainFiles(Path directory, String nodeName) {
+        return hex(directory.resolve("member-id")).flatMap(id -> hex(directory.resolve("cluster-id")).map(cluster -> {
+            String name = text(directory.resolve("name")).orElse("%s-%08x".formatted(nodeName, id.intValue()));
+            return new MemberIdentity(new MemberId(id), name, cluster);
+        }));
     }
 
     /** A full disk must not keep the server from starting. */
