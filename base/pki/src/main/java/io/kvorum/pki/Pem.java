@@ -1,6 +1,7 @@
 package io.kvorum.pki;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.pki.migration.IncompleteKeyFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -57,10 +58,7 @@ public final class Pem {
 
     /** Encodes a private key as PEM. Includes the public key, which many programs require. */
     public static String encode(PrivateKey key) {
-        return written(
-                key instanceof ECPrivateKey ec
-                        ? sec1(ec, new DERBitString(publicPoint(ec).getEncoded(false)))
-                        : key);
+        return written(key instanceof ECPrivateKey ec ? sec1(ec) : key);
     }
 
     private static String written(Object object) {
@@ -74,11 +72,12 @@ public final class Pem {
     }
 
     /** Writes the curve into the key, because SEC 1 lacks the PKCS #8 wrapper in which Java stores it. */
-    private static PemObject sec1(ECPrivateKey key, @Nullable DERBitString publicHalf) {
+    private static PemObject sec1(ECPrivateKey key) {
         var curve = PrivateKeyInfo.getInstance(key.getEncoded())
                 .getPrivateKeyAlgorithm()
                 .getParameters();
         int orderBits = key.getParams().getOrder().bitLength();
+        var publicHalf = new DERBitString(publicPoint(key).getEncoded(false));
         var inner = new org.bouncycastle.asn1.sec.ECPrivateKey(orderBits, key.getS(), publicHalf, curve);
         try {
             return new PemObject("EC PRIVATE KEY", inner.getEncoded());
@@ -87,11 +86,11 @@ public final class Pem {
         }
     }
 
-    /** Like {@link #keyPair}, for a file that Kvorum manages. Adds the public key to a file that an earlier version wrote without it. */
+    /** Like {@link #keyPair}, for a file that Kvorum manages. Completes an {@link IncompleteKeyFile}. */
     public static KeyPair ownKeyPair(Path file) {
         KeyPair pair = keyPair(file);
-        if (pair.getPrivate() instanceof ECPrivateKey ec && read(file).equals(written(sec1(ec, null)))) {
-            AtomicFile.write(file, encode(ec), "rw-------");
+        if (IncompleteKeyFile.matches(read(file))) {
+            AtomicFile.write(file, encode(pair.getPrivate()), "rw-------");
         }
         return pair;
     }

@@ -48,4 +48,15 @@ class PemTest {
         assertThat(asOthersRead(Files.readString(file)).getPublic()).isEqualTo(pair.getPublic());
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
+
+    @Test
+    void keyFileWithFurtherContentIsNotRewritten(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("server-ca.key");
+        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.writeString(file, WITHOUT_PUBLIC_HALF.repeat(2));
+
+        Pem.ownKeyPair(file);
+
+        assertThat(file).hasContent(WITHOUT_PUBLIC_HALF.repeat(2));
+    }
 }

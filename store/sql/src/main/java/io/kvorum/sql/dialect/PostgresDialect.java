@@ -1,6 +1,7 @@
 package io.kvorum.sql.dialect;
 
 import io.kvorum.sql.endpoint.Datastore;
+import io.kvorum.sql.migration.DefaultSchema;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -20,12 +21,6 @@ import org.slf4j.LoggerFactory;
 /** PostgreSQL 12 and later. Writers take an advisory lock, and changes are signaled by notifications. */
 public final class PostgresDialect implements Dialect {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresDialect.class);
-
-    /**
-     * The name of an empty marker table, which shows that the schema was selected according to {@code search_path}. Releases that
-     * ignored {@code search_path} did not create this table.
-     */
-    private static final String SCHEMA_IS_CHOSEN = "kvorum_schema";
 
     private static final String DATABASE_MISSING = "3D000";
     private static final String DATABASE_EXISTS = "42P04";
@@ -101,7 +96,7 @@ public final class PostgresDialect implements Dialect {
     @Override
     public void prepare() throws SQLException {
         findDatabase();
-        keepDefaultSchemaOfEarlierRelease();
+        selectSchema();
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
             connection.setNetworkTimeout(Runnable::run, Math.toIntExact(SCHEMA_LIMIT.toMillis()));
@@ -109,16 +104,13 @@ public final class PostgresDialect implements Dialect {
             statement.execute("SET LOCAL statement_timeout = " + SCHEMA_LIMIT.toMillis());
             statement.execute(SCHEMA);
             if (!isSearchPathIgnored) {
-                statement.execute("CREATE TABLE IF NOT EXISTS " + SCHEMA_IS_CHOSEN + " ()");
+                statement.execute("CREATE TABLE IF NOT EXISTS " + DefaultSchema.MARKER + " ()");
             }
             connection.commit();
         }
     }
 
-    /**
-     * Finds the database, or creates it with a lower-case name, as K3s does. Earlier releases did not convert the name to lower case, so
-     * the exact name is tried first.
-     */
+    /** Finds the database by its exact or lower-case name, or creates it with the lower-case name, as K3s does. */
     private void findDatabase() throws SQLException {
         if (!exists(database)) {
             String lowerCase = database.toLowerCase(Locale.ROOT);
@@ -141,27 +133,18 @@ public final class PostgresDialect implements Dialect {
         }
     }
 
-    private void keepDefaultSchemaOfEarlierRelease() throws SQLException {
+    private void selectSchema() throws SQLException {
         Properties withoutPath = (Properties) properties.clone();
         if (withoutPath.remove(PostgresProperties.SEARCH_PATH) == null) {
             return;
         }
         try (Connection named = connect();
                 Connection standard = connect(database, withoutPath)) {
-            if (!hasTable(named, "kvorum_facts")
-                    && hasTable(standard, "kvorum_facts")
-                    && !hasTable(standard, SCHEMA_IS_CHOSEN)) {
-                LOG.atWarn().log("ignoring search_path: an earlier release stored this cluster in the default schema");
+            if (DefaultSchema.hasCluster(named, standard)) {
+                LOG.atWarn().log("ignoring search_path: this cluster is stored in the default schema");
                 properties.remove(PostgresProperties.SEARCH_PATH);
                 isSearchPathIgnored = true;
             }
-        }
-    }
-
-    private static boolean hasTable(Connection connection, String table) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet found = statement.executeQuery("SELECT to_regclass('" + table + "')")) {
-            return found.next() && found.getString(1) != null;
         }
     }
 
