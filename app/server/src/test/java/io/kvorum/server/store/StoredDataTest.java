@@ -31,6 +31,17 @@ import io.kvorum.server.host.HostRecord;
 import io.kvorum.snapshots.restore.RestoredNodes;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Store;
+import io.kvorum.backups.repository.BackupRetention;
+import io.kvorum.registry.storage.ObjectFormat;
+import io.kvorum.registry.storage.StoredValue;
+import io.kvorum.replication.Copy;
+import io.kvorum.replication.ReplicatedVolume;
+import io.kvorum.site.Rollout;
+import io.kvorum.site.SettingsCipher;
+import io.kvorum.site.SiteRecord;
+import io.kvorum.site.SiteState;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +52,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -54,17 +64,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens the data directories and snapshots of every storage version. The README in {@code stored-data} describes the samples. */
+/** Opens the data directories and snapshots of every data format. The README in {@code stored-data} describes the samples. */
 @Tag("slow")
 class StoredDataTest {
     /** An address on which etcd's ports are free. */
     private static final String ADDRESS = "127.0.0.63";
     /** Starts shortly after the newest sample was written, so that the samples' CAs never expire. */
     private final InstantSource clock = InstantSource.offset(
-            InstantSource.system(), Duration.between(Instant.now(), Instant.parse("2027-01-03T00:00:00Z")));
+            InstantSource.system(), Duration.between(Instant.now(), Instant.parse("2027-01-10T00:00:00Z")));
 
     private static final Key SECRET = Key.of("/registry/secrets/shop/db");
     private static final Key SETTINGS = Key.of("/registry/configmaps/shop/settings");
+    private static final Bytes CHANGED = Bytes.utf8("changed");
 
     @TempDir
     private Path directory;
@@ -74,7 +85,7 @@ class StoredDataTest {
     private record OpenStore(Store store, ServerFiles files) {}
 
     @ParameterizedTest
-    @ValueSource(strings = {"1-etcd", "2-etcd", "2-sqlite", "3-etcd", "3-sqlite", "3-1.0.0-etcd", "3-1.0.0-sqlite"})
+    @ValueSource(strings = {"1-etcd", "2-etcd", "2-sqlite", "3-etcd", "3-sqlite", "3-1.0.0-etcd", "3-1.0.0-sqlite", "3-1.1.0-etcd", "3-1.1.0-sqlite", "3-1.1.0-site"})
     void dataDirectoryOpensIntactAndKeepsNewWrites(String sample) throws Exception {
         unpack(sample);
         List<String> expected = Files.readAllLines(directory.resolve("expected.txt"));
@@ -106,38 +117,77 @@ class StoredDataTest {
             assertThat(read(store, KeyRange.all(), Revision.ZERO))
                     .containsAll(untouched)
                     .hasSizeLessThanOrEqualTo(expected.size());
-            assertThat(get(store, SETTINGS).value()).isEqualTo(Bytes.utf8("changed"));
+            assertThat(get(store, SETTINGS).value()).isEqualTo(CHANGED);
             assertThat(get(store, SETTINGS).modified()).isEqualTo(written);
-            assertSecretIsReadable(reopened);
+            assertObjectsAreReadable(reopened);
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1-etcd", "3-etcd", "3-sqlite", "3-1.0.0-etcd", "3-1.0.0-sqlite"})
+    @ValueSource(strings = {"1-etcd", "3-etcd", "3-sqlite", "3-1.0.0-etcd", "3-1.0.0-sqlite", "3-1.1.0-etcd", "3-1.1.0-sqlite"})
     void snapshotIsRestoredOnANewHostWithTheToken(String sample) throws Exception {
         unpack(sample);
         List<String> expected = Files.readAllLines(directory.resolve("expected-snapshot.txt"));
         var saved = new Revision(Long.parseLong(expected.removeFirst()));
-        Path lost = Files.move(directory.resolve("server"), directory.resolve("lost"));
 
-        ServerReset.run(
-                config(
-                        "--cluster-reset",
-                        "--cluster-reset-restore-path=" + directory.resolve("snapshot.db"),
-                        "--token=" + Files.readString(lost.resolve("token")).strip()),
-                clock,
-                _ -> {});
+        restoreOnANewHost();
 
-        assertThat(directory.resolve("server/tls/server-ca.key"))
-                .hasSameBinaryContentAs(lost.resolve("tls/server-ca.key"));
         try (var parts = new ShutdownStack()) {
             OpenStore restored = open(parts);
             assertThat(read(restored.store(), KeyRange.all(), Revision.ZERO))
                     .map(StoredDataTest::line)
                     .containsExactlyElementsOf(expected);
             assertThat(changeSettings(restored.store())).isGreaterThan(saved);
-            assertSecretIsReadable(restored);
+            assertObjectsAreReadable(restored);
         }
+    }
+
+    @Test
+    void siteRunsWithItsSettingsAndKeepsItsReplicatedVolume() throws Exception {
+        unpack("3-1.1.0-site");
+
+        ServerConfig config = config();
+
+        assertThat(config.notifications().siteName()).isEqualTo("shop-4711");
+        assertThat(config.backups().retention()).isEqualTo(BackupRetention.ofCount(30));
+        assertThat(config.snapshots().retention()).isEqualTo(10);
+        try (var parts = new ShutdownStack()) {
+            assertSiteIsComplete(open(parts));
+        }
+    }
+
+    @Test
+    void snapshotOfASiteHasItsSettingsAndItsReplicatedVolume() throws Exception {
+        unpack("3-1.1.0-site");
+
+        restoreOnANewHost();
+
+        try (var parts = new ShutdownStack()) {
+            assertSiteIsComplete(open(parts));
+        }
+    }
+
+    private void assertSiteIsComplete(OpenStore opened) throws IOException {
+        SiteState site = new SiteRecord(opened.store()).read();
+        assertThat(new SettingsCipher(opened.store(), opened.files().token()::password).decrypt(site.settings()))
+                .isEqualTo(Map.of(
+                        "site-name", List.of("shop-4711"),
+                        "backup-retention", List.of("30"),
+                        "etcd-snapshot-retention", List.of("10")));
+        assertThat(site.rollout()).extracting(Rollout::phase).isEqualTo(Rollout.Phase.DONE);
+
+        Map<Key, JsonNode> objects = objects(opened);
+        JsonNode claim = objects.get(Key.of("/registry/persistentvolumeclaims/shop/receipts"));
+        JsonNode volume = objects.get(Key.of("/registry/persistentvolumes/" + claim.at("/spec/volumeName").asString()));
+        assertThat(claim.at("/status/phase").asString()).isEqualTo("Bound");
+        assertThat(volume.at("/spec/claimRef/uid")).isEqualTo(claim.at("/metadata/uid"));
+        assertThat(ReplicatedVolume.of(volume).orElseThrow().record().copies())
+                .containsExactly(
+                        new Copy("eb32c83de487c9b7", "h1", Copy.State.CURRENT, true),
+                        new Copy("408497e3e1282442", "h2", Copy.State.STALE, true));
+        assertThat(objects.get(Key.of("/registry/secrets/kube-system/kvorum-replicated-volumes")).at("/data/key").asString())
+                .as("the key that has signed the records of the copies")
+                .isEqualTo("16FeJ05+nm1rasNT1gcgGukSzwXZrHW3ks6VuIISi54=");
     }
 
     @Test
@@ -158,12 +208,25 @@ class StoredDataTest {
         assertThat(resetAndWrite("--cluster-reset").value()).isGreaterThan(1_000_000);
     }
 
+    private void restoreOnANewHost() throws Exception {
+        Path lost = Files.move(directory.resolve("server"), directory.resolve("lost"));
+        ServerReset.run(
+                config(
+                        "--cluster-reset",
+                        "--cluster-reset-restore-path=" + directory.resolve("snapshot.db"),
+                        "--token=" + Files.readString(lost.resolve("token")).strip()),
+                clock,
+                _ -> {});
+        assertThat(directory.resolve("server/tls/server-ca.key"))
+                .hasSameBinaryContentAs(lost.resolve("tls/server-ca.key"));
+    }
+
     private Revision resetAndWrite(String... flags) throws Exception {
         Files.deleteIfExists(directory.resolve("server/db/reset-flag"));
         ServerReset.run(config(flags), InstantSource.fixed(started), _ -> {});
         try (var parts = new ShutdownStack()) {
             OpenStore restored = open(parts);
-            assertSecretIsReadable(restored);
+            assertObjectsAreReadable(restored);
             assertOtherNodesAreMarked(restored.store());
             return changeSettings(restored.store());
         }
@@ -251,7 +314,12 @@ class StoredDataTest {
                 new HostInfo("h1", () -> "127.0.0.1", () -> "0123abcd"));
     }
 
-    private void assertSecretIsReadable(OpenStore opened) {
+    private void assertObjectsAreReadable(OpenStore opened) {
+        assertThat(objects(opened).get(SECRET).at("/data/password").binaryValue()).asString(UTF_8).isEqualTo("correct-horse");
+    }
+
+    /** Decrypts and decodes all API objects, as the API server does. Fails if one is unreadable. */
+    private Map<Key, JsonNode> objects(OpenStore opened) {
         ServerFiles files = opened.files();
         try (var encryption = SecretsEncryption.start(
                 files.secretsKeys(),
@@ -261,17 +329,14 @@ class StoredDataTest {
                 files.member().id().toString(),
                 "h1",
                 clock)) {
-            assertThat(encryption
-                            .seal()
-                            .open(SECRET, get(opened.store(), SECRET).value())
-                            .utf8())
-                    .contains("\"password\":\"%s\""
-                            .formatted(Base64.getEncoder().encodeToString("correct-horse".getBytes(UTF_8))));
+            return read(opened.store(), KeyRange.all(), Revision.ZERO).stream()
+                    .filter(item -> item.key().bytes().utf8().matches("/registry/(?!masterleases/|ranges/).+") && !item.value().equals(CHANGED))
+                    .collect(Collectors.toMap(KeyValue::key, item -> ObjectFormat.parse(StoredValue.toJson(item, encryption.seal()))));
         }
     }
 
     private static Revision changeSettings(Store store) {
-        var put = new Operation.Put(SETTINGS, Bytes.utf8("changed"));
+        var put = new Operation.Put(SETTINGS, CHANGED);
         return store.txn(new Operation.Txn(List.of(), List.of(put), List.of())).revision();
     }
 

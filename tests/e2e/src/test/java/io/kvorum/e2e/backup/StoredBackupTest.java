@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.ScriptedCluster;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Restores the backup of an earlier release. The README in {@code stored-data} describes the sample. */
+/** Restores the backups of earlier releases. The README in {@code stored-data} describes the samples. */
 class StoredBackupTest {
     private static final String USB = "/var/lib/usb";
 
@@ -16,11 +17,12 @@ class StoredBackupTest {
 
     private final ScriptedCluster site = new ScriptedCluster(lab);
 
-    @Test
-    void siteIsRestoredWithItsObjectsAndItsVolume() {
+    @ParameterizedTest
+    @ValueSource(strings = {"1.0.0", "1.1.0"})
+    void siteIsRestoredWithItsObjectsAndItsVolume(String release) {
         site.run("mount --mkdir -t tmpfs usb %1$s; tar -xzf %2$s -C %1$s"
                 .formatted(
-                        USB, Lab.repository().resolve("tests/e2e/src/test/resources/stored-data/backup-1.0.0.tar.gz")));
+                        USB, Lab.repository().resolve("tests/e2e/src/test/resources/stored-data/backup-" + release + ".tar.gz")));
 
         assertThat(site.run("k3s backup restore --token secret --backup-target " + USB))
                 .contains("shop/data-till-0");
