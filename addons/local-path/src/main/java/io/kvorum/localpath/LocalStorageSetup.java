@@ -37,7 +37,7 @@ final class LocalStorageSetup {
                 .ifPresent(this::replace);
     }
 
-    /** An earlier version applied K3s's file at each start, without recording the file. */
+    /** Returns true if K3s's manifest created it: its owner annotation decides, or without one its field manager. */
     private static boolean isOfK3s(Deployment found) {
         return VolumeAnnotations.of(found, OWNER)
                 .map(LocalStorage.NAME::equals)

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds what Kubernetes rejects in a new expression although its types are correct: invalid literal arguments, list and map literals
- * of mixed types, and functions that only earlier releases of Kvorum had. Stored expressions are not subject to these checks. One
+ * of mixed types, and functions that Kubernetes does not have. Stored expressions are not subject to these checks. One
  * instance per expression, not thread-safe.
  */
 final class StaticChecks {

@@ -9,22 +9,22 @@ import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.KeyRange;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.registry.request.ObjectPath;
+import io.kvorum.registry.request.WriteOptions;
+import io.kvorum.registry.request.WriteScope;
 import io.kvorum.registry.storage.ObjectFormat;
 import io.kvorum.store.Consistency;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.kvorum.registry.request.ObjectPath;
-import io.kvorum.registry.request.WriteScope;
-import io.kvorum.registry.request.WriteOptions;
-import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -151,7 +151,8 @@ class EarlierReleaseTest {
 
     /** Returns the served pod template without the fields that controllers add to their history. */
     private JsonNode template(ObjectPath path) {
-        ObjectNode object = cluster.registry.tree(path.type(), cluster.registry.get(path).object());
+        ObjectNode object =
+                cluster.registry.tree(path.type(), cluster.registry.get(path).object());
         var template = (ObjectNode) object.at(object.has("data") ? "/data/spec/template" : "/spec/template");
         template.withObject("/metadata/labels").remove("pod-template-hash");
         return template.without("$patch");

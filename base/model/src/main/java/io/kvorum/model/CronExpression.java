@@ -76,7 +76,7 @@ public final class CronExpression {
     }
 
     /**
-     * Parses a stored or configured schedule. Unlike {@link #problem}, it also accepts the forms that earlier releases ran, such as 7 for
+     * Parses a stored or configured schedule. Unlike {@link #problem}, it also accepts the forms of other cron dialects, such as 7 for
      * Sunday.
      *
      * @throws IllegalArgumentException if the schedule is malformed

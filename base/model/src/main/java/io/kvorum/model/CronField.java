@@ -39,7 +39,7 @@ record CronField(long values, boolean isWildcard) {
     }
 
     /**
-     * @param isStrict false to accept what earlier releases ran, such as a name as the step, or any list items after a wildcard
+     * @param isStrict false to accept more than upstream does, such as a name as the step, or any list items after a wildcard
      * @throws IllegalArgumentException if the field is malformed
      */
     static CronField parse(String text, Unit unit, boolean isStrict) {
@@ -47,7 +47,7 @@ record CronField(long values, boolean isWildcard) {
         boolean isWildcard = false;
         for (String part : text.split(",", -1)) {
             if (!part.isEmpty() && (isStrict || !isWildcard)) {
-                CronField range = range(isStrict ? part : modernized(part, unit), unit, isStrict);
+                CronField range = range(isStrict ? part : standardized(part, unit), unit, isStrict);
                 values |= range.values;
                 isWildcard |= range.isWildcard;
             }
@@ -63,8 +63,8 @@ record CronField(long values, boolean isWildcard) {
         return values == 0;
     }
 
-    /** Rewrites forms that earlier releases accepted: a step without a start, and ranges that start or end with Sunday. */
-    private static String modernized(String part, Unit unit) {
+    /** Rewrites the forms that upstream rejects: a step without a start, and ranges that start or end with Sunday. */
+    private static String standardized(String part, Unit unit) {
         if (part.startsWith("/")) {
             return "*" + part;
         }

@@ -24,7 +24,7 @@ public final class ClusterCaTrustManager extends ServerOnlyTrustManager {
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
         authorities.checkServerTrusted(chain, authType);
         Collection<List<?>> names = chain[0].getSubjectAlternativeNames();
-        // Earlier releases signed kubelet certificates for any name. Their subject is always the node.
+        // A kubelet's certificate is rejected whatever SANs it has. Its subject is always the node.
         String subject = SubjectName.of(chain[0]).commonName();
         boolean isKubelet = subject.equals(API_NAME) || subject.startsWith("system:node:");
         if (isKubelet || names == null || names.stream().noneMatch(name -> API_NAME.equals(name.get(1)))) {

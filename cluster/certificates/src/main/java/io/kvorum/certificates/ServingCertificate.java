@@ -38,7 +38,7 @@ public final class ServingCertificate {
 
     private static final int MAX_PER_CLIENT = 4;
 
-    /** The client of the SANs that an earlier release added. They stay in the certificate, whatever the shares are. */
+    /** The client of the SANs whose record names none. They stay in the certificate, whatever the shares are. */
     static final JoinClient UNKNOWN = new JoinClient("", "", false);
 
     private final ServerCertificates certificates;

@@ -64,10 +64,11 @@ public record MemberIdentity(MemberId id, String name, long clusterId) {
     }
 
     private static Optional<MemberIdentity> readPlainFiles(Path directory, String nodeName) {
-        return hex(directory.resolve("member-id")).flatMap(id -> hex(directory.resolve("cluster-id")).map(cluster -> {
-            String name = text(directory.resolve("name")).orElse("%s-%08x".formatted(nodeName, id.intValue()));
-            return new MemberIdentity(new MemberId(id), name, cluster);
-        }));
+        return hex(directory.resolve("member-id"))
+                .flatMap(id -> hex(directory.resolve("cluster-id")).map(cluster -> {
+                    String name = text(directory.resolve("name")).orElse("%s-%08x".formatted(nodeName, id.intValue()));
+                    return new MemberIdentity(new MemberId(id), name, cluster);
+                }));
     }
 
     /** A full disk must not keep the server from starting. */

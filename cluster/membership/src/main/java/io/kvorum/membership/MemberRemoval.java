@@ -100,7 +100,7 @@ public final class MemberRemoval implements AutoCloseable {
         return annotations == null ? "" : annotations.getOrDefault(name, "");
     }
 
-    /** Earlier releases let an agent write the annotation, but never the role label. */
+    /** The annotation counts only with the role label, which no agent can have written. */
     private static String memberOf(Node node) {
         Map<String, String> labels = node.getMetadata().getLabels();
         return labels != null && labels.containsKey(NodeRoles.ETCD) ? annotation(node, MEMBER_ANNOTATION) : "";

@@ -72,7 +72,7 @@ record CopyRequest(Arbiter.Request request, VolumeKey key) {
     }
 
     /**
-     * A record from release 1.0, or from before the cluster was installed again, has no valid signature. After a restore it is accepted
+     * A stored record may be unsigned, or signed before the cluster was installed again. After a restore it is accepted
      * from a current copy, which could become the only one by a transition anyway.
      */
     private boolean needsNoSignature(VolumeRecord record) {

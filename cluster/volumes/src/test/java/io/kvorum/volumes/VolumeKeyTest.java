@@ -24,6 +24,7 @@ class VolumeKeyTest {
 
     private static Arbiter.Request request(Copy copy) {
         var stored = new VolumeRecord(13, List.of(OWNER, PEER), List.of(), false, List.of());
-        return new Arbiter.Request("pvc-2aec8add-691e-4f25-85fa-e99c1ebb8fee", copy.id(), 13, null, stored, OF_OWNER, null, false);
+        return new Arbiter.Request(
+                "pvc-2aec8add-691e-4f25-85fa-e99c1ebb8fee", copy.id(), 13, null, stored, OF_OWNER, null, false);
     }
 }

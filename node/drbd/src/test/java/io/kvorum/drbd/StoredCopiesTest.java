@@ -46,8 +46,10 @@ class StoredCopiesTest {
         assertThat(copiesOf(volume))
                 .map(copy -> copy.loadSignature().orElseThrow())
                 .containsExactly(
-                        new Arbiter.Signature(32 << 20, "2f35b7101ea6519ace01647f127e44fd94ee5d7a1d43ac5f636bd0d469bc557c"),
-                        new Arbiter.Signature(32 << 20, "888d999b34cc4f3fe18dc7c26d948547d1ee08e085d9a634749c86151023c92d"));
+                        new Arbiter.Signature(
+                                32 << 20, "2f35b7101ea6519ace01647f127e44fd94ee5d7a1d43ac5f636bd0d469bc557c"),
+                        new Arbiter.Signature(
+                                32 << 20, "888d999b34cc4f3fe18dc7c26d948547d1ee08e085d9a634749c86151023c92d"));
     }
 
     /** Returns the directories of the volume's copies. Fails unless each has its files and the volume's record. */
@@ -73,6 +75,7 @@ class StoredCopiesTest {
                 Files.copy(zip, file);
             }
         }
-        return ReplicatedVolume.of(JsonMapper.shared().readTree(directory.resolve("volume.json"))).orElseThrow();
+        return ReplicatedVolume.of(JsonMapper.shared().readTree(directory.resolve("volume.json")))
+                .orElseThrow();
     }
 }

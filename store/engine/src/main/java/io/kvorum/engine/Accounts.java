@@ -44,7 +44,7 @@ public final class Accounts {
     }
 
     public void change(AuthChange change, AuthCheck allowance) {
-        // Not checked in the state machine: members of an earlier release would accept it and diverge.
+        // Not checked in the state machine, which must apply an entry as it did when the entry was written.
         if (change instanceof AuthChange.GrantPermission grant
                 && !grant.permission().hasKeys()) {
             throw new StoreException.AuthRejected(AuthProblem.INVALID_MANAGEMENT);
@@ -93,7 +93,7 @@ public final class Accounts {
         return secret;
     }
 
-    /** As in etcd, only the first 72 bytes of a password are compared. Earlier releases accepted longer ones. */
+    /** As in etcd, only the first 72 bytes of a password are compared, so a longer one is not rejected here. */
     private static boolean matches(AuthUser user, String password) {
         try {
             return OpenBSDBCrypt.checkPassword(user.password().text(), password.toCharArray());

@@ -16,10 +16,7 @@ public final class RequestCosts {
     private static final int BYTES_PER_VALUE = 300;
     /** The heap bytes per byte of a response. They cover the stored value, its decoded form and the encoded response. */
     private static final int BYTES_PER_SENT_BYTE = 4;
-    /**
-     * No limits apply, because stored objects are measured too, and an earlier release may have accepted objects that exceed the current
-     * limits.
-     */
+    /** No limits apply, because stored objects are measured too, and a stored object may exceed the limits of a request. */
     private static final Limits NO_LIMITS = new Limits(Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
 
     /** A body up to this size needs no reservation. */

@@ -37,7 +37,7 @@ public record AutoscalerConversion() implements VersionConversion {
     public ObjectNode served(ObjectNode stored) {
         stored.put("apiVersion", "autoscaling/v1");
         ObjectNode spec = Tree.ensureObject(stored, "spec");
-        // Earlier releases stored an autoscaling/v1 object that has no target unchanged, without the default metric.
+        // As upstream, a stored autoscaler without metrics is read with the default metric.
         HorizontalPodAutoscaler.fillMetrics(spec);
         ArrayNode others = Tree.array();
         for (JsonNode metric : Tree.list(spec, "metrics")) {

@@ -227,7 +227,7 @@ final class ValueRules {
         }
     }
 
-    /** Validates a string against a pattern. A definition that an earlier release stored may have an invalid pattern. */
+    /** Validates a string against a pattern. A stored definition is not validated again, so its pattern may be invalid. */
     private void pattern(String pattern, Field field) {
         try {
             if (!patterns.of(pattern).matcher(field.text()).find()) {

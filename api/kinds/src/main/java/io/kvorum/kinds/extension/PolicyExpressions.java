@@ -245,10 +245,7 @@ public record PolicyExpressions(
         }
     }
 
-    /**
-     * Compiles an expression of a stored policy. Earlier releases declared fewer types, and the policies that those releases accepted
-     * must stay in force.
-     */
+    /** Compiles an expression with fewer declared types, because a stored policy stays in force even if a new one would be rejected. */
     private static Expression compileStored(String text, Scope scope, ValueType result) {
         try {
             Scope untyped = withAuthorizer(scope).with("namespaceObject", ValueType.ANY);

@@ -60,10 +60,7 @@ final class ServiceFamilies {
         return families;
     }
 
-    /**
-     * Returns true if the update leaves the IP family settings unchanged. They are then not validated, so that a Service can still be
-     * updated if an earlier release accepted settings that are now rejected.
-     */
+    /** Returns true if the update leaves the IP family settings unchanged. Validation ratchets: they are then not checked again. */
     private static boolean isUnchanged(JsonNode spec, JsonNode before) {
         return Tree.has(before, FAMILIES)
                 && hasNoBackends(spec) == hasNoBackends(before)

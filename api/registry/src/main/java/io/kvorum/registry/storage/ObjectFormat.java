@@ -59,7 +59,8 @@ public final class ObjectFormat {
     public ObjectFormat(ResourceType type, Kind kind) {
         this.type = type;
         this.kind = kind;
-        this.head = Bytes.utf8("{\"kind\":\"%s\",\"apiVersion\":\"%s\",\"metadata\":{".formatted(type.kind(), type.groupVersion().apiVersion()));
+        this.head = Bytes.utf8("{\"kind\":\"%s\",\"apiVersion\":\"%s\",\"metadata\":{"
+                .formatted(type.kind(), type.groupVersion().apiVersion()));
         this.conversion = kind.conversion(type);
     }
 

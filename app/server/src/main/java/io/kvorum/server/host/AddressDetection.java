@@ -26,7 +26,7 @@ record AddressDetection(HostNetwork host, IpFamily family) {
      * What is known about the node.
      *
      * @param previous the interface and address that it has used
-     * @param certified the addresses in its certificate, for a node from a release that recorded no interface
+     * @param certified the addresses in its certificate, for a node that has no record of its interface
      * @param isOverdue true if it has waited too long for the previous interface
      */
     record History(Optional<NodeInterface> previous, Supplier<List<String>> certified, boolean isOverdue) {}

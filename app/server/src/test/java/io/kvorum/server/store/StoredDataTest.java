@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.kvorum.backups.repository.BackupRetention;
 import io.kvorum.client.Json;
 import io.kvorum.client.objects.NodeState;
 import io.kvorum.controlplane.EmbeddedStoreStartup;
@@ -20,6 +21,10 @@ import io.kvorum.model.ShutdownStack;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.LeaseId;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.registry.storage.ObjectFormat;
+import io.kvorum.registry.storage.StoredValue;
+import io.kvorum.replication.Copy;
+import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.secretsencryption.SecretsEncryption;
 import io.kvorum.server.config.ConfigurationFiles;
 import io.kvorum.server.config.HostInfo;
@@ -28,20 +33,13 @@ import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfigReader;
 import io.kvorum.server.config.Settings;
 import io.kvorum.server.host.HostRecord;
-import io.kvorum.snapshots.restore.RestoredNodes;
-import io.kvorum.store.Consistency;
-import io.kvorum.store.Store;
-import io.kvorum.backups.repository.BackupRetention;
-import io.kvorum.registry.storage.ObjectFormat;
-import io.kvorum.registry.storage.StoredValue;
-import io.kvorum.replication.Copy;
-import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.site.Rollout;
 import io.kvorum.site.SettingsCipher;
 import io.kvorum.site.SiteRecord;
 import io.kvorum.site.SiteState;
-import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
+import io.kvorum.snapshots.restore.RestoredNodes;
+import io.kvorum.store.Consistency;
+import io.kvorum.store.Store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +54,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
@@ -63,6 +62,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Opens the data directories and snapshots of every data format. The README in {@code stored-data} describes the samples. */
 @Tag("slow")
@@ -85,7 +85,19 @@ class StoredDataTest {
     private record OpenStore(Store store, ServerFiles files) {}
 
     @ParameterizedTest
-    @ValueSource(strings = {"1-etcd", "2-etcd", "2-sqlite", "3-etcd", "3-sqlite", "3-1.0.0-etcd", "3-1.0.0-sqlite", "3-1.1.0-etcd", "3-1.1.0-sqlite", "3-1.1.0-site"})
+    @ValueSource(
+            strings = {
+                "1-etcd",
+                "2-etcd",
+                "2-sqlite",
+                "3-etcd",
+                "3-sqlite",
+                "3-1.0.0-etcd",
+                "3-1.0.0-sqlite",
+                "3-1.1.0-etcd",
+                "3-1.1.0-sqlite",
+                "3-1.1.0-site"
+            })
     void dataDirectoryOpensIntactAndKeepsNewWrites(String sample) throws Exception {
         unpack(sample);
         List<String> expected = Files.readAllLines(directory.resolve("expected.txt"));
@@ -124,7 +136,16 @@ class StoredDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1-etcd", "3-etcd", "3-sqlite", "3-1.0.0-etcd", "3-1.0.0-sqlite", "3-1.1.0-etcd", "3-1.1.0-sqlite"})
+    @ValueSource(
+            strings = {
+                "1-etcd",
+                "3-etcd",
+                "3-sqlite",
+                "3-1.0.0-etcd",
+                "3-1.0.0-sqlite",
+                "3-1.1.0-etcd",
+                "3-1.1.0-sqlite"
+            })
     void snapshotIsRestoredOnANewHostWithTheToken(String sample) throws Exception {
         unpack(sample);
         List<String> expected = Files.readAllLines(directory.resolve("expected-snapshot.txt"));
@@ -178,14 +199,17 @@ class StoredDataTest {
 
         Map<Key, JsonNode> objects = objects(opened);
         JsonNode claim = objects.get(Key.of("/registry/persistentvolumeclaims/shop/receipts"));
-        JsonNode volume = objects.get(Key.of("/registry/persistentvolumes/" + claim.at("/spec/volumeName").asString()));
+        JsonNode volume = objects.get(Key.of(
+                "/registry/persistentvolumes/" + claim.at("/spec/volumeName").asString()));
         assertThat(claim.at("/status/phase").asString()).isEqualTo("Bound");
         assertThat(volume.at("/spec/claimRef/uid")).isEqualTo(claim.at("/metadata/uid"));
         assertThat(ReplicatedVolume.of(volume).orElseThrow().record().copies())
                 .containsExactly(
                         new Copy("eb32c83de487c9b7", "h1", Copy.State.CURRENT, true),
                         new Copy("408497e3e1282442", "h2", Copy.State.STALE, true));
-        assertThat(objects.get(Key.of("/registry/secrets/kube-system/kvorum-replicated-volumes")).at("/data/key").asString())
+        assertThat(objects.get(Key.of("/registry/secrets/kube-system/kvorum-replicated-volumes"))
+                        .at("/data/key")
+                        .asString())
                 .as("the key that has signed the records of the copies")
                 .isEqualTo("16FeJ05+nm1rasNT1gcgGukSzwXZrHW3ks6VuIISi54=");
     }
@@ -315,7 +339,9 @@ class StoredDataTest {
     }
 
     private void assertObjectsAreReadable(OpenStore opened) {
-        assertThat(objects(opened).get(SECRET).at("/data/password").binaryValue()).asString(UTF_8).isEqualTo("correct-horse");
+        assertThat(objects(opened).get(SECRET).at("/data/password").binaryValue())
+                .asString(UTF_8)
+                .isEqualTo("correct-horse");
     }
 
     /** Decrypts and decodes all API objects, as the API server does. Fails if one is unreadable. */
@@ -330,8 +356,10 @@ class StoredDataTest {
                 "h1",
                 clock)) {
             return read(opened.store(), KeyRange.all(), Revision.ZERO).stream()
-                    .filter(item -> item.key().bytes().utf8().matches("/registry/(?!masterleases/|ranges/).+") && !item.value().equals(CHANGED))
-                    .collect(Collectors.toMap(KeyValue::key, item -> ObjectFormat.parse(StoredValue.toJson(item, encryption.seal()))));
+                    .filter(item -> item.key().bytes().utf8().matches("/registry/(?!masterleases/|ranges/).+")
+                            && !item.value().equals(CHANGED))
+                    .collect(Collectors.toMap(
+                            KeyValue::key, item -> ObjectFormat.parse(StoredValue.toJson(item, encryption.seal()))));
         }
     }
 

@@ -87,7 +87,7 @@ public final class Normalizer {
         boolean isSchema = struct.name().equals(NestedSchemas.SCHEMA);
         Field field = struct.fields().get(entry.getKey());
         if (field == null) {
-            return !isSchema; // earlier releases stored unknown keys in nested schemas
+            return !isSchema; // a nested schema keeps no unknown keys
         }
         JsonNode value = entry.getValue();
         if (isPointerToZeroTime(struct, field, value)) {

@@ -16,6 +16,8 @@ public final class IncompleteKeyFile {
     public static boolean matches(String text) {
         Matcher key = SINGLE_KEY.matcher(text);
         return key.matches()
-                && ECPrivateKey.getInstance(Base64.getMimeDecoder().decode(key.group(1))).getPublicKey() == null;
+                && ECPrivateKey.getInstance(Base64.getMimeDecoder().decode(key.group(1)))
+                                .getPublicKey()
+                        == null;
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param consistency {@link #FROZEN}, {@link #HOOK}, {@link #UNUSED} or {@link #LIVE}, if there is a snapshot
  * @param bytes the disk space that the volume uses
  * @param error empty on success; with a snapshot, the reason why it is not of one point in time
- * @param position of the saved directory; null from release 1.0
+ * @param position of the saved directory; null if it was not recorded
  * @param action what a restore did with the data in the directory: {@link #KEPT}, {@link #REPLACED}, or {@link #NONE} if it had none
  */
 public record VolumeResult(

@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param sequence orders the backups of a target regardless of clocks
  * @param slot the scheduled time in epoch seconds, or {@link #ON_DEMAND}
  * @param datastore false if the datastore is external, and so has no snapshot
- * @param context null in a backup of release 1.0
+ * @param context null if the manifest does not record it
  */
 public record BackupManifest(
         int format,

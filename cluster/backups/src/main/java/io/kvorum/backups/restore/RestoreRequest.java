@@ -134,7 +134,7 @@ public record RestoreRequest(
         return stage == Stage.MOVE ? this : at(Stage.CLEAN_UP, "");
     }
 
-    /** A backup of release 1.0 has no position, so only the node that had the volume keeps its data. */
+    /** If the backup has no position, only the node that had the volume keeps its data. */
     public NodeJob.Restore forNode(VolumeResult saved) {
         boolean isForeign = options.checksLineage()
                 && saved.position() == null

@@ -53,7 +53,7 @@ public final class NodeNames implements NameHolders {
         return true;
     }
 
-    /** Stores the password of an agent that has a valid certificate, if its Node was deleted or an earlier release admitted it. */
+    /** Stores the password of an agent that has a valid certificate, if its Node was deleted or its name has no holder record. */
     void keep(String node, String password) throws IOException {
         Optional<ObjectNode> previous = holders.find(node);
         Optional<String> stored = passwords.hash(node);
@@ -92,7 +92,7 @@ public final class NodeNames implements NameHolders {
         if (previous.isPresent() && passwords.joinToken(node).orElse("").isEmpty()) {
             return false;
         }
-        // A server of an earlier release has admitted the holder, if there is one.
+        // No record names the holder, if there is one.
         return stored.isPresent() ? !NodePasswordHash.fits(stored.get(), password.get()) : wasUsed(node);
     }
 
@@ -100,7 +100,7 @@ public final class NodeNames implements NameHolders {
     public void register(String node, String password) throws IOException {
         Optional<String> stored = passwords.hash(node);
         Optional<String> own = stored.filter(hash -> NodePasswordHash.fits(hash, password));
-        // An earlier release may have labelled an agent's Node for this server.
+        // A Node with a server's labels may still have an agent's password.
         if (isBlocked(node)
                 || (own.isEmpty() && !passwords.joinToken(node).orElse("").isEmpty())) {
             revoker.startGeneration(node);

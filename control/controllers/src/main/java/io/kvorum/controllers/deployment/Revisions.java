@@ -42,10 +42,7 @@ final class Revisions {
 
     private Revisions() {}
 
-    /**
-     * Returns the ReplicaSet with the Deployment's current template. Earlier releases created several ReplicaSets for templates that
-     * differed only in zero values; among those, the one with the highest revision has the pods.
-     */
+    /** Returns the ReplicaSet with the Deployment's current template. If several have it, the one with the highest revision has the pods. */
     static Optional<ReplicaSet> current(Deployment deployment, List<ReplicaSet> sets) {
         return sets.stream()
                 .sorted(Comparator.<ReplicaSet>comparingLong(Revisions::of)

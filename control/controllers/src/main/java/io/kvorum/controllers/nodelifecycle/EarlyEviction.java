@@ -11,7 +11,7 @@ import java.util.List;
 
 /** Selects the pods that leave a node with a confirmed {@link HostOutage} before their default toleration expires. Thread-safe. */
 final class EarlyEviction {
-    /** Upstream's default, and the one that earlier releases added with {@code --edge-failover}. */
+    /** The tolerations that count as the default: upstream's, and one of 5 s, the time in which an outage is confirmed. */
     private static final List<Toleration> DEFAULTS = List.of(toleration(300), toleration(5));
 
     private final LocalVolumes localVolumes;

@@ -98,7 +98,7 @@ public final class VolumePhases extends KeyedController {
 
     /**
      * Returns true if the release of a volume that was restored without its claim must not delete its data. This applies to Kvorum's own
-     * volumes, and to those that an earlier release may have left Pending, because an upgrade must not delete data.
+     * volumes, and to those that were already unbound at startup, because a restart or an upgrade must not delete data.
      */
     private boolean mustRetain(PersistentVolume volume) {
         return isUnbound(volume)

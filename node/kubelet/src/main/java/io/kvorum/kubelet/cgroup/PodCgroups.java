@@ -105,7 +105,7 @@ public final class PodCgroups {
         return complete.build();
     }
 
-    /** Sets memory.oom.group again: systemd clears it at each daemon-reload, and earlier releases did not set it. */
+    /** Sets memory.oom.group again, because systemd clears it at each daemon-reload. */
     public void restoreOomGroup(Pod pod, String containerId) {
         if (killsWholeContainers()) {
             cgroups.files().write(cgroups.driver().containerPath(name(pod), containerId), OOM_GROUP, "1");

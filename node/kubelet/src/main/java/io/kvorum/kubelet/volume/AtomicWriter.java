@@ -100,8 +100,8 @@ final class AtomicWriter {
     }
 
     /**
-     * Returns the timestamped directory that the link points to. Containers started by earlier Kvorum versions can write to the volume
-     * and point the link at any host directory, so the target is accepted only if it is the plain name of a real directory.
+     * Returns the timestamped directory that the link points to. A container that has the volume mounted read-write
+     * can point the link at any host directory, so the target is accepted only if it is the plain name of a real directory.
      */
     private Optional<Path> dated(Path pointer) throws IOException {
         if (!Files.isSymbolicLink(pointer)) {

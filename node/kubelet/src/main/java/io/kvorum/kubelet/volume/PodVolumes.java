@@ -338,8 +338,8 @@ public final class PodVolumes {
     }
 
     /**
-     * Mounts a tmpfs so that secrets never reach the disk. Returns false if running containers still read files that an earlier Kvorum
-     * version wrote to the disk; those files are kept up to date and are removed when the pod restarts.
+     * Mounts a tmpfs so that secrets never reach the disk. Returns false if running containers still read files on
+     * the disk; those files are kept up to date and are removed when the pod restarts.
      */
     private boolean holdInMemory(Path place, Stage stage, Optional<Long> group) throws IOException {
         if (mounts.isTmpfsMounted(place)) {

@@ -89,7 +89,7 @@ record FailFast(List<String> callers, List<String> unreachable) {
                 .toList());
     }
 
-    /** An EndpointSlice from an earlier release can have addresses of the wrong family. */
+    /** A stored EndpointSlice is not validated again, so it can have addresses of the wrong family. */
     FailFast in(IpFamily family) {
         return new FailFast(family.filter(callers), family.filter(unreachable));
     }

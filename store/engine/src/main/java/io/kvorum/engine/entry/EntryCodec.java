@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes an entry: format version, request ID, time, fence, command and, from format 2, a CRC-32C of all these. Members read each
- * other's entries during an upgrade, so every released format stays readable. Stateless.
+ * Encodes an entry: format version, request ID, time, fence, command and, from format 2, a CRC-32C of all these. A log keeps its
+ * entries across upgrades, so every released format stays readable. Stateless.
  */
 public final class EntryCodec {
     private static final int PLAIN = 1;

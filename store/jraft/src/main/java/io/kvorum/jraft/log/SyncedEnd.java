@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class SyncedEnd {
     private static final Logger LOG = LoggerFactory.getLogger(SyncedEnd.class);
 
-    /** Releases that do not maintain this file delete it because of its suffix, so a rollback cannot leave an outdated one. */
+    /** The name is part of the data format. Despite its suffix, it is not a temporary file. */
     static final String NAME = "synced-end.log.new";
 
     private final Path directory;

@@ -18,7 +18,7 @@ import java.util.zip.CRC32C;
  * whatever a damaged length specifies. Stateless.
  */
 final class MessageFile {
-    /** The field in which Kvorum adds a checksum to a message. JRaft ignores it, and files of earlier releases may lack it. */
+    /** The field in which Kvorum adds a checksum to a message. JRaft ignores it, and a file without it is valid. */
     private static final int CHECKSUM_FIELD = 15;
 
     private MessageFile() {}

@@ -17,7 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param hash as shown by etcdctl
  * @param tokenHash identifies the token that decrypts the cluster's CAs in the snapshot; empty if unknown
  * @param objects the number of live Kubernetes objects, by kind
- * @param data empty if an earlier release saved the snapshot
+ * @param data empty if the file does not record it
  */
 public record SnapshotDetails(
         String node,

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * The metadata of a snapshot's object in S3.
  *
  * @param tokenHash the hash of the server token that decrypts the snapshot; empty if it is not available
- * @param data empty for uploads of K3s and of earlier releases
+ * @param data empty if the object does not record it, as in uploads of K3s
  */
 public record ObjectMetadata(String tokenHash, Optional<DataVersion> data) {
     public static final ObjectMetadata NONE = new ObjectMetadata("", Optional.empty());

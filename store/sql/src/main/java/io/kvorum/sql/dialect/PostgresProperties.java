@@ -41,7 +41,7 @@ final class PostgresProperties {
             "PGCONNECT_TIMEOUT",
             "connect_timeout");
 
-    /** These could select other data than an earlier release used with the same endpoint. */
+    /** Only the endpoint selects the data, so that a change of the environment cannot switch a server to another database. */
     private static final List<String> IGNORED_VARIABLES =
             List.of("PGHOST", "PGPORT", "PGUSER", "PGDATABASE", "PGSERVICE", "PGOPTIONS");
 

@@ -22,7 +22,9 @@ class StoredBackupTest {
     void siteIsRestoredWithItsObjectsAndItsVolume(String release) {
         site.run("mount --mkdir -t tmpfs usb %1$s; tar -xzf %2$s -C %1$s"
                 .formatted(
-                        USB, Lab.repository().resolve("tests/e2e/src/test/resources/stored-data/backup-" + release + ".tar.gz")));
+                        USB,
+                        Lab.repository()
+                                .resolve("tests/e2e/src/test/resources/stored-data/backup-" + release + ".tar.gz")));
 
         assertThat(site.run("k3s backup restore --token secret --backup-target " + USB))
                 .contains("shop/data-till-0");

@@ -63,7 +63,7 @@ public final class PodSecurity implements AdmissionPlugin {
         return settings.exemption(request, Tree.text(pod, "spec", "runtimeClassName"));
     }
 
-    /** Validates the Pod Security labels of a namespace. Labels that an earlier release accepted may stay. */
+    /** Validates the Pod Security labels of a namespace. An invalid label that an update leaves unchanged may stay. */
     private static void checkLabels(AdmissionRequest request) {
         if (request.operation() != Operation.CREATE && request.operation() != Operation.UPDATE) {
             return;

@@ -83,7 +83,7 @@ final class ClaimRules implements KindRules {
     private static ObjectNode immutablePart(ObjectNode claim, ObjectNode next, ObjectNode before) {
         ObjectNode spec = Tree.objectAt(claim, "spec").map(ObjectNode::deepCopy).orElseGet(Tree::object);
         if (claim.equals(before)) {
-            ClaimSource.align(spec, spec); // earlier releases stored only one of the two fields
+            ClaimSource.align(spec, spec); // a stored claim may have only one of the two fields
         }
         if (Tree.text(before, "spec", "volumeName").isEmpty()) {
             spec.remove("volumeName");

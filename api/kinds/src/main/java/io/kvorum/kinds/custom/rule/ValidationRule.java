@@ -72,7 +72,7 @@ final class ValidationRule {
         try {
             return hasMessageExpression() ? compileMessage(scope) : null;
         } catch (CompilationFailed e) {
-            return null; // the definition was rejected, or stored by a release with other functions
+            return null; // the definition was rejected, or is stored and not validated again
         }
     }
 
