@@ -13,8 +13,9 @@ import tools.jackson.databind.JsonNode;
  *
  * @param object the HelmChart as JSON
  * @param config the HelmChartConfig's {@code spec}; a missing node if there is none
+ * @param failurePolicy the policy that a user has set in either object; empty for none
  */
-record Chart(ObjectKey key, JsonNode object, JsonNode config) {
+record Chart(ObjectKey key, JsonNode object, JsonNode config, String failurePolicy) {
     private static final String FINALIZER = "wrangler.cattle.io/on-helm-chart-remove";
     private static final String MANAGED_BY = "helmcharts.cattle.io/managed-by";
     private static final String MANAGER = "helm-controller";
@@ -22,14 +23,6 @@ record Chart(ObjectKey key, JsonNode object, JsonNode config) {
 
     /** A Secret that supplies chart values. */
     record ValuesSecret(String name, List<String> keys, boolean isOptional) {}
-
-    static Chart of(HelmChart chart, Optional<HelmChartConfig> config) {
-        return new Chart(
-                ObjectKey.of(chart),
-                Json.of(chart),
-                config.map(found -> Json.of(found).path("spec"))
-                        .orElseGet(() -> Json.object().path("spec")));
-    }
 
     String name() {
         return key.name();
@@ -65,17 +58,13 @@ record Chart(ObjectKey key, JsonNode object, JsonNode config) {
         return target.isEmpty() ? key.namespace() : target;
     }
 
-    String failurePolicy() {
-        return configured("failurePolicy").orElse("reinstall");
-    }
-
     /** Returns the setting for Helm's server-side apply; empty to keep the setting that was used at installation. */
     Optional<String> serverSide() {
         return configured("serverSide").filter(text -> !text.equals("auto"));
     }
 
-    boolean forcesConflicts() {
-        return configured("forceConflicts").map(Boolean::parseBoolean).orElse(false);
+    Optional<Boolean> forceConflicts() {
+        return configured("forceConflicts").map(Boolean::parseBoolean);
     }
 
     /** Returns a field that both the HelmChart and the HelmChartConfig have; the HelmChartConfig takes precedence. */
@@ -88,7 +77,7 @@ record Chart(ObjectKey key, JsonNode object, JsonNode config) {
 
     /** Returns true if a failed release is left as it is. */
     boolean isLeftToPeople() {
-        return failurePolicy().equals("abort");
+        return failurePolicy.equals("abort");
     }
 
     /** @param spec the spec of the HelmChart or of the HelmChartConfig */

@@ -3,6 +3,7 @@ package io.kvorum.helmcontroller;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.helmcontroller.migration.DefaultedFailurePolicy;
 import io.kvorum.model.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -34,7 +35,7 @@ final class ChartHash {
 
     static String of(Chart chart, ObjectApi api) {
         MessageDigest digest = Sha256.digest();
-        add(digest, sorted(chart.spec()));
+        add(digest, sorted(DefaultedFailurePolicy.filledIn(chart.spec())));
         add(digest, sorted(chart.config()));
         for (Chart.ValuesSecret secret : secrets(chart)) {
             Map<String, String> data = api.find(

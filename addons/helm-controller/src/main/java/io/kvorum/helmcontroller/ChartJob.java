@@ -134,7 +134,7 @@ final class ChartJob {
     private static void merging(Chart chart, List<String> arguments) {
         Optional<String> serverSide = chart.serverSide();
         // only server-side apply has field owners, and Helm 3 releases would not switch to it
-        if (chart.forcesConflicts() && !serverSide.equals(Optional.of("false"))) {
+        if (chart.forceConflicts().orElse(serverSide.isPresent()) && !serverSide.equals(Optional.of("false"))) {
             arguments.addAll(List.of("--server-side", "true", "--force-conflicts"));
         } else {
             serverSide.ifPresent(text -> arguments.addAll(List.of("--server-side", text)));
@@ -175,13 +175,39 @@ final class ChartJob {
                 .entrySet()) {
             put(into, each.getKey(), Boolean.toString(chart.is(each.getValue())));
         }
-        put(into, "FAILURE_POLICY", chart.failurePolicy());
+        policies(chart).forEach((name, value) -> put(into, name, value));
         new TreeMap<>(settings.environment()).forEach((name, value) -> put(into, name, value));
         if (chart.is("bootstrap")) {
             put(into, "BOOTSTRAP", "true");
             put(into, "KUBERNETES_SERVICE_HOST", "127.0.0.1");
             put(into, "KUBERNETES_SERVICE_PORT", Integer.toString(settings.apiPort()));
         }
+    }
+
+    /**
+     * Returns the variables for failures and conflicts. The defaults are variables that only the bundled image reads: another image
+     * never uninstalls the release, and gets no flag that Helm 3 lacks.
+     */
+    private static Map<String, String> policies(Chart chart) {
+        boolean isDefault = chart.failurePolicy().isEmpty();
+        return new TreeMap<>(Map.of(
+                "FAILURE_POLICY",
+                isDefault ? "retry" : chart.failurePolicy(),
+                // uninstalling would delete the adopted objects
+                "REPEAT_FIRST_INSTALL",
+                Boolean.toString(isDefault && !chart.is("takeOwnership")),
+                "FORCE_CONFLICTS",
+                Boolean.toString(chart.forceConflicts().isEmpty() && chart.serverSide().isEmpty())));
+    }
+
+    /** Returns true if the Job handles failures and conflicts as the chart requires. */
+    static boolean hasPolicies(Job job, Chart chart) {
+        return Json.of(job)
+                .at("/spec/template/spec/containers/0/env")
+                .valueStream()
+                .map(each -> Map.entry(each.path("name").asString(""), each.path("value").asString("")))
+                .toList()
+                .containsAll(policies(chart).entrySet());
     }
 
     private static void put(ArrayNode environment, String name, String value) {

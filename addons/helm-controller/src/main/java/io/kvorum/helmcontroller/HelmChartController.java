@@ -15,6 +15,7 @@ import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.TrustedPlacement;
 import io.kvorum.client.reconcile.ControlLoop;
 import io.kvorum.client.reconcile.Result;
+import io.kvorum.helmcontroller.migration.DefaultedFailurePolicy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -25,6 +26,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -49,6 +51,7 @@ public final class HelmChartController implements AutoCloseable {
     private final ChartJob jobs;
     private final ChartAccess access;
     private final JobPlacement placement;
+    private final DefaultedFailurePolicy defaults;
     private final EventRecorder events;
     /** Separate informers for kinds that may not exist yet, so that no other controller waits for them. */
     private final Informers own;
@@ -67,6 +70,7 @@ public final class HelmChartController implements AutoCloseable {
         this.clock = clock;
         this.jobs = new ChartJob(settings);
         this.access = new ChartAccess(api);
+        this.defaults = new DefaultedFailurePolicy(api);
         this.events = new EventRecorder(api, NAME, leader.name(), clock);
         this.loop = new ControlLoop(NAME, 2, this::reconcile);
         this.own = new Informers(client);
@@ -122,7 +126,7 @@ public final class HelmChartController implements AutoCloseable {
         if (found.isEmpty()) {
             return configs.find(key).map(this::tellOfMissingChart).orElse(Result.done());
         }
-        Chart chart = Chart.of(found.get(), configs.find(key));
+        Chart chart = chart(found.get());
         if (chart.isUnmanaged()) {
             return Result.done();
         }
@@ -134,7 +138,22 @@ public final class HelmChartController implements AutoCloseable {
                     found.get(), "NoChart", "nothing is installed while spec has neither chart nor chartContent");
             return Result.done();
         }
-        return install(chart, found.get());
+        if (defaults.migrate(key, chart.object())) {
+            return Result.again(Duration.ZERO);
+        }
+        Result result = install(chart, found.get());
+        return defaults.isPending(chart.object()) ? Result.again(SECRETS) : result;
+    }
+
+    private Chart chart(HelmChart found) {
+        ObjectKey key = ObjectKey.of(found);
+        JsonNode object = Json.of(found);
+        // the informer's copy has no managed fields
+        JsonNode config = configs.find(key)
+                .flatMap(_ -> api.find(HelmChartConfig.class, key))
+                .map(Json::of)
+                .orElseGet(Json::object);
+        return new Chart(key, object, config.path("spec"), defaults.policy(object, config));
     }
 
     /** Warns that a HelmChartConfig has no HelmChart. The warning is delayed, because both objects may be created from the same file. */
@@ -172,6 +191,7 @@ public final class HelmChartController implements AutoCloseable {
                         "{\"metadata\":{\"annotations\":{\"%s\":\"%s\"}}}".formatted(ChartJob.HASH, hash));
             } else if (!installed.equals(hash)
                     || isMisplaced(job.get())
+                    || (!isTrue(job.get(), "Complete") && !ChartJob.hasPolicies(job.get(), chart))
                     || (isFailed && isTriedAgain(chart, job.get()))) {
                 // two Helm processes would conflict
                 api.delete(job.get(), ObjectApi.Dependents.FOREGROUND);

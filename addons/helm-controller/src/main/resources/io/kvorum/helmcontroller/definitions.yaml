@@ -53,11 +53,10 @@ spec:
                     ignoreUpdates: {type: boolean, description: 'The Secret may be missing, and changes to it are ignored.'}
               failurePolicy:
                 type: string
-                default: reinstall
                 enum: [abort, reinstall, retry]
-                description: Action when Helm fails. abort leaves the release as it is, reinstall uninstalls it and installs it again unless it has volumes or namespaces, and retry upgrades it.
+                description: Action when Helm fails. abort leaves the release as it is, reinstall uninstalls it and installs it again unless it has volumes or namespaces, and retry upgrades it. By default, a release that was once deployed is only upgraded.
               serverSide: {type: string, enum: ['true', 'false', auto], description: 'Use server-side apply. auto keeps the method used when the chart was installed.'}
-              forceConflicts: {type: boolean, description: 'Take ownership of fields that other field managers own.'}
+              forceConflicts: {type: boolean, description: 'Take ownership of fields that other field managers own. The default is true.'}
               timeout: {type: string, description: 'Timeout for each Helm operation, such as 300s.'}
               backOffLimit: {type: integer, format: int32, description: 'Number of retries after a failed run.'}
               bootstrap: {type: boolean, description: 'The cluster needs this chart before it can run pods, as with a CNI plugin.'}

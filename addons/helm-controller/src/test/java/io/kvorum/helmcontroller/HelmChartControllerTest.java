@@ -31,12 +31,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 @Timeout(60)
@@ -287,6 +288,85 @@ class HelmChartControllerTest {
     }
 
     @Test
+    void byDefaultAFailedUpgradeIsRetriedAndConflictsAreForced() {
+        chart("chart: shop");
+
+        assertThat(environment(installation()))
+                .containsEntry("FAILURE_POLICY", "retry")
+                .containsEntry("REPEAT_FIRST_INSTALL", "true")
+                .containsEntry("FORCE_CONFLICTS", "true");
+        assertThat(HelmChartController.definitions()).doesNotContain("default: reinstall");
+    }
+
+    @Test
+    void reinstallInANewChartCounts() {
+        chart("chart: shop, failurePolicy: reinstall, forceConflicts: false");
+
+        assertThat(environment(installation()))
+                .containsEntry("FAILURE_POLICY", "reinstall")
+                .containsEntry("FORCE_CONFLICTS", "false");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            kvorum                    | Apply  | chart         | {}                                     | retry
+            kvorum                    | Apply  | failurePolicy | {}                                     | reinstall
+            kubectl-client-side-apply | Update | failurePolicy | {"spec":{}}                            | retry
+            kubectl-client-side-apply | Update | failurePolicy | {"spec":{"failurePolicy":"reinstall"}} | reinstall
+            kubectl-create            | Update | failurePolicy | {}                                     | retry
+            """)
+    void storedReinstallCountsOnlyIfItWasApplied(
+            String manager, String operation, String owned, String lastApplied, String policy) {
+        storeWithReinstall("""
+                annotations: {helmcharts.cattle.io/managed-by: helm-controller, kubectl.kubernetes.io/last-applied-configuration: '%s'},
+                managedFields: [{manager: %s, operation: %s, fieldsV1: {'f:spec': {'f:%s': {}}}}]""".formatted(lastApplied, manager, operation, owned));
+
+        assertThat(environment(installation())).containsEntry("FAILURE_POLICY", policy);
+    }
+
+    @Test
+    void reinstallCountsOnceItIsWrittenAgain() {
+        storeWithReinstall("annotations: {helmcharts.cattle.io/managed-by: helm-controller}");
+        assertThat(environment(installation())).containsEntry("FAILURE_POLICY", "retry");
+        assertThat(Json.of(api.find(HelmChart.class, SHOP).orElseThrow()).path("spec").has("failurePolicy")).isFalse();
+
+        api.mergePatch(HelmChart.class, SHOP, "{\"spec\":{\"failurePolicy\":\"reinstall\"}}");
+
+        eventually(() -> assertThat(environment(job(INSTALL))).containsEntry("FAILURE_POLICY", "reinstall"));
+    }
+
+    /** A server of release 1.1 applies its CRD at each start. */
+    @Test
+    void reinstallDoesNotCountWhileTheCrdFillsItIn() {
+        server.serve(ApiResource.of(CustomResourceDefinition.class));
+        api.create(Serialization.unmarshal(
+                "---\n{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: helmcharts.helm.cattle.io},"
+                        + " spec: {versions: [{schema: {openAPIV3Schema: {properties: {spec: {properties: {failurePolicy: {default: reinstall}}}}}}}]}}",
+                CustomResourceDefinition.class));
+
+        chart("chart: shop, failurePolicy: reinstall");
+
+        assertThat(environment(installation())).containsEntry("FAILURE_POLICY", "retry");
+    }
+
+    @Test
+    void removingTheStoredDefaultDoesNotChangeTheHash() {
+        JsonNode none = Json.object().path("spec");
+        var stored = new Chart(SHOP, Json.parse("{\"spec\":{\"failurePolicy\":\"reinstall\"}}"), none, "");
+
+        assertThat(ChartHash.of(new Chart(SHOP, Json.parse("{\"spec\":{}}"), none, ""), api))
+                .isEqualTo(ChartHash.of(stored, api));
+    }
+
+    private void storeWithReinstall(String metadata) {
+        api.create(Serialization.unmarshal(
+                ("---\n{apiVersion: helm.cattle.io/v1, kind: HelmChart, metadata: {name: shop, namespace: kube-system, %s},"
+                                + " spec: {chart: shop, failurePolicy: reinstall}}")
+                        .formatted(metadata),
+                HelmChart.class));
+    }
+
+    @Test
     void aSpecWithoutAChartIsReportedAndRunsNothing() {
         chart("repo: 'https://charts.example', valuesContent: 'a: 1'");
 
@@ -434,7 +514,7 @@ class HelmChartControllerTest {
         HelmChart object = Serialization.unmarshal(
                 "---\n{metadata: {name: shop, namespace: kube-system}, spec: {valuesSecrets: [{name: till, keys: [pin]}]}}",
                 HelmChart.class);
-        Chart chart = Chart.of(object, Optional.empty());
+        Chart chart = new Chart(ObjectKey.of(object), Json.of(object), Json.object().path("spec"), "");
         String without = ChartHash.of(chart, api);
         api.create(new SecretBuilder()
                 .withNewMetadata()

@@ -62,7 +62,7 @@ final class HelmScriptTest {
             echo kind: Namespace                    | false
             exit 1                                  | false
             """)
-    void aFailedReleaseIsUninstalledOnlyIfItHasNoData(String manifest, boolean isUninstalled) throws IOException {
+    void reinstallPolicyUninstallsOnlyAReleaseWithoutData(String manifest, boolean isUninstalled) throws IOException {
         ImageScript script = script("""
                 case $1 in
                   pull) : >"$4/shop.tgz" ;;
@@ -70,10 +70,54 @@ final class HelmScriptTest {
                   get) %s ;;
                 esac""".formatted(manifest));
 
-        String output = script.run(chart(), "install").expectSuccess();
+        String output = script.run(chart().with("FAILURE_POLICY", "reinstall"), "install").expectSuccess();
 
         assertThat(output).contains("helm upgrade shop");
         assertThat(output.contains("helm uninstall")).isEqualTo(isUninstalled);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            true  | echo '[{"status":"deployed"},{"status":"failed"}]'   | false
+            true  | echo '[{"status":"superseded"},{"status":"failed"}]' | false
+            true  | exit 1                                               | false
+            true  | echo '[{"status":"failed"},{"status":"failed"}]'     | true
+            false | echo '[{"status":"failed"}]'                         | false
+            """)
+    void byDefaultOnlyAReleaseThatWasNeverDeployedIsUninstalled(String repeats, String history, boolean isUninstalled)
+            throws IOException {
+        ImageScript script = script("""
+                case $1 in
+                  pull) : >"$4/shop.tgz" ;;
+                  list) echo '[{"name":"shop","status":"failed"}]' ;;
+                  history) %s ;;
+                esac""".formatted(history));
+
+        String output = script.run(chart().with("REPEAT_FIRST_INSTALL", repeats), "install").expectSuccess();
+
+        assertThat(output).contains("helm upgrade shop");
+        assertThat(output.contains("helm uninstall")).isEqualTo(isUninstalled);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            []                      | {}                    | true
+            [{"status":"deployed"}] | {"applyMethod":"ssa"} | true
+            [{"status":"deployed"}] | {"applyMethod":"csa"} | false
+            [{"status":"deployed"}] | {}                    | false
+            """)
+    void conflictsAreForcedWithServerSideApply(String releases, String metadata, boolean isForced) throws IOException {
+        ImageScript script = script("""
+                case $1 in
+                  pull) : >"$4/shop.tgz" ;;
+                  list) echo '%s' ;;
+                  get) echo '%s' ;;
+                  upgrade) echo "$*" ;;
+                esac""".formatted(releases, metadata));
+
+        String output = script.run(chart().with("FORCE_CONFLICTS", "true"), "install").expectSuccess();
+
+        assertThat(output.contains("--force-conflicts")).isEqualTo(isForced);
     }
 
     private ImageScript script(String helm) throws IOException {
