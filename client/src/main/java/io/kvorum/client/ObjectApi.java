@@ -311,6 +311,15 @@ public final class ObjectApi {
     }
 
     /**
+     * Reads an object; empty only if the server confirms that this object does not exist.
+     *
+     * @throws KubernetesClientException with code 404 if the resource is not served in this version
+     */
+    public Optional<JsonNode> findServed(ApiResource resource, ObjectKey key) {
+        return RawRequest.getObject(client, resource.path(key), key.name()).map(Json::parse);
+    }
+
+    /**
      * Applies an object on the server, taking over conflicting fields and rejecting unknown ones.
      *
      * @return false if its resource or namespace does not exist

@@ -43,6 +43,27 @@ final class RawRequest {
         return send(client, "GET", path, request(client));
     }
 
+    /** Reads an object. A 404 that does not name the object is a failure: the server may not know the path's resource or version. */
+    static Optional<String> getObject(KubernetesClient client, String path, String name) {
+        String what = "GET " + path;
+        HttpResponse<String> response = send(client, what, request(client).uri(uri(client, path)), String.class);
+        if (response.isSuccessful()) {
+            return Optional.of(response.body());
+        }
+        if (response.code() == 404 && isAbout(response.body(), name)) {
+            return Optional.empty();
+        }
+        throw rejected(what, response.code(), response.body());
+    }
+
+    private static boolean isAbout(@Nullable String status, String name) {
+        try {
+            return status != null && Json.parse(status).at("/details/name").asString("").equals(name) && !name.isEmpty();
+        } catch (JacksonException e) {
+            return false;
+        }
+    }
+
     /** Lists the metadata of objects. */
     static void listMetadata(KubernetesClient client, String path, Consumer<ObjectMetadata> items) {
         stream(client, "GET", path, request(client), items);

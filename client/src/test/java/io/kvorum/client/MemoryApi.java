@@ -27,6 +27,8 @@ public final class MemoryApi implements Endpoint {
         private static final long serialVersionUID = 1;
         private final int code;
         private final String reason;
+        /** The object that the Status names; empty for none. */
+        private String name = "";
 
         Rejected(int code, String reason, String message) {
             super(message);
@@ -64,6 +66,11 @@ public final class MemoryApi implements Endpoint {
     /** Adds a resource, such as that of a custom kind. */
     public synchronized void serve(ApiResource resource) {
         resources.add(resource);
+    }
+
+    /** Stops serving a version of a resource. Its objects remain. */
+    public synchronized void retire(ApiResource resource) {
+        resources.remove(resource);
     }
 
     /** Method and path of each write so far. */
@@ -109,7 +116,11 @@ public final class MemoryApi implements Endpoint {
                 send(exchange, exchange.method().equals("POST") ? 201 : 200, answer);
             }
         } catch (Rejected rejected) {
-            send(exchange, rejected.code, status(rejected));
+            ObjectNode status = status(rejected);
+            if (!rejected.name.isEmpty()) {
+                status.putObject("details").put("name", rejected.name);
+            }
+            send(exchange, rejected.code, status);
         }
     }
 
@@ -430,7 +441,9 @@ public final class MemoryApi implements Endpoint {
     private ObjectNode existing(Target target) {
         ObjectNode found = objects.get(new Target(target.resource, target.namespace, target.name, "").key());
         if (found == null) {
-            throw new Rejected(404, "NotFound", target.resource.groupResource() + " \"" + target.name + "\" not found");
+            var missing = new Rejected(404, "NotFound", target.resource.groupResource() + " \"" + target.name + "\" not found");
+            missing.name = target.name;
+            throw missing;
         }
         return found;
     }
@@ -472,6 +485,7 @@ public final class MemoryApi implements Endpoint {
         String plural = parts[at];
         ApiResource resource = resources.stream()
                 .filter(known -> known.group().equals(group) && known.plural().equals(plural))
+                .filter(known -> known.version().equals(parts[core ? 1 : 2]))
                 .findFirst()
                 .orElseThrow(() -> new Rejected(404, "NotFound", "the server could not find " + path));
         String name = parts.length > at + 1 ? parts[at + 1] : "";

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.kvorum.client.ApiResource;
+import io.kvorum.client.Json;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.objects.PodState;
 import java.util.List;
@@ -103,6 +105,40 @@ class GarbageCollectionTest {
                 "shop.example", "v1", "tills", "Till", true, List.of("get", "list", "watch", "delete")));
         api.create(owned("after", "Till"));
         eventually(() -> assertThat(api.find(ConfigMap.class, key("after"))).isEmpty());
+    }
+
+    /** The rollback of an operator removes the version that the last discovery preferred. */
+    @Test
+    void dependentIsKeptIfThePreferredVersionOfItsOwnerIsNoLongerServed() {
+        // without the verb watch, the owner is missing from the collector's graph
+        var first = new ApiResource("shop.example", "v1", "tills", "Till", true, List.of("get"));
+        var second = new ApiResource("shop.example", "v2", "tills", "Till", true, List.of("get"));
+        cluster.server.serve(first);
+        cluster.server.serve(second);
+        api.create(owned("before", "Till"));
+        eventually(() -> assertThat(api.find(ConfigMap.class, key("before"))).isEmpty());
+        cluster.server.retire(second);
+        String till = api.client()
+                .raw(
+                        "/apis/shop.example/v1/namespaces/default/tills",
+                        "POST",
+                        "{\"apiVersion\":\"shop.example/v1\",\"kind\":\"Till\",\"metadata\":{\"name\":\"one\"}}");
+
+        api.create(new ConfigMapBuilder(owned("kept", "Till"))
+                .editMetadata()
+                .addNewOwnerReference()
+                .withApiVersion("shop.example/v1")
+                .withKind("Till")
+                .withName("one")
+                .withUid(Json.parse(till).at("/metadata/uid").asString())
+                .endOwnerReference()
+                .endMetadata()
+                .build());
+
+        eventually(() -> assertThat(api.find(ConfigMap.class, key("kept")))
+                .hasValueSatisfying(map -> assertThat(map.getMetadata().getOwnerReferences())
+                        .extracting(OwnerReference::getName)
+                        .containsExactly("one")));
     }
 
     private static ConfigMap owned(String name, String ownersKind) {

@@ -214,7 +214,7 @@ public final class GarbageCollector implements Controller {
         if (node.object().owners().isEmpty() || node.object().deleting()) {
             return;
         }
-        Optional<JsonNode> live = read(node.resource(), node.object());
+        Optional<JsonNode> live = read(node);
         if (live.isEmpty()) {
             return;
         }
@@ -320,23 +320,23 @@ public final class GarbageCollector implements Controller {
             // cause a deletion
         }
         var key = new ObjectKey(namespace, reference.path("name").asString());
-        return standingAt(resource.path(key), uid);
+        return standingAt(resource, key, uid);
     }
 
     /** Returns true if the resource is served in this API version. Discovery found only the preferred version of the kind. */
     private boolean isServedAs(ApiResource resource, String apiVersion) {
         return resource.apiVersion().equals(apiVersion)
-                || readAt((resource.group().isEmpty() ? "/api/" : "/apis/") + apiVersion).stream()
+                || context.api().findAt((resource.group().isEmpty() ? "/api/" : "/apis/") + apiVersion).stream()
                         .flatMap(list -> list.path("resources").valueStream())
                         .anyMatch(each -> each.path("kind").asString("").equals(resource.kind()));
     }
 
-    private Standing standingAt(String path, String uid) {
+    private Standing standingAt(ApiResource resource, ObjectKey key, String uid) {
+        String path = resource.path(key);
         if (absentOwners.contains(path, uid)) {
             return Standing.ABSENT;
         }
-        Optional<JsonNode> owner = readAt(path)
-                .filter(live -> live.path("metadata").path("uid").asString().equals(uid));
+        Optional<JsonNode> owner = read(resource, key, uid);
         if (owner.isEmpty()) {
             absentOwners.add(path, uid);
             return Standing.ABSENT;
@@ -397,7 +397,7 @@ public final class GarbageCollector implements Controller {
                 .addKeyValue("object", node.object().key())
                 .addKeyValue("policy", policy)
                 .log("deleting an object without owners");
-        if (!context.api().deleteAt(node.resource().path(node.object().key()), options)) {
+        if (!context.api().deleteAt(current(node).path(node.object().key()), options)) {
             queue.addAfter(node.object().uid(), SETTLE); // deleted or changed concurrently: a watch event follows
         }
     }
@@ -419,7 +419,7 @@ public final class GarbageCollector implements Controller {
 
     private void orphanDependents(OwnerGraph.Node node) {
         for (OwnerGraph.Node dependent : graph.dependentsOf(node.object().uid())) {
-            read(dependent.resource(), dependent.object())
+            read(dependent)
                     .ifPresent(live ->
                             dropOwners(dependent, live, List.of(node.object().uid())));
         }
@@ -437,7 +437,7 @@ public final class GarbageCollector implements Controller {
     }
 
     private void dropFinalizer(OwnerGraph.Node node, String finalizer) {
-        Optional<JsonNode> live = read(node.resource(), node.object());
+        Optional<JsonNode> live = read(node);
         if (live.isEmpty()) {
             return;
         }
@@ -457,23 +457,33 @@ public final class GarbageCollector implements Controller {
         metadata.put(
                 "resourceVersion", live.path("metadata").path("resourceVersion").asString());
         metadata.set(field, value);
-        context.api().mergePatchAt(node.resource().path(node.object().key()), patch.toString());
+        context.api().mergePatchAt(current(node).path(node.object().key()), patch.toString());
     }
 
-    private Optional<JsonNode> read(ApiResource resource, ObjectMetadata object) {
-        return readAt(resource.path(object.key()))
-                .filter(live -> live.path("metadata").path("uid").asString().equals(object.uid()));
+    /** Reads an object in the version of the last discovery, because its watch may use a version that is no longer served. */
+    private Optional<JsonNode> read(OwnerGraph.Node node) {
+        if (!watches.containsKey(node.resource().groupResource())) {
+            return Optional.empty(); // a complete discovery lacks the kind, so no retry could read the object
+        }
+        return read(current(node), node.object().key(), node.object().uid());
     }
 
-    private Optional<JsonNode> readAt(String path) {
+    private ApiResource current(OwnerGraph.Node node) {
+        return resourcesByKind.getOrDefault(node.resource().group() + "/" + node.resource().kind(), node.resource());
+    }
+
+    /** Returns empty only if the object is known to be gone. If its version is not served, the caller fails and is retried. */
+    private Optional<JsonNode> read(ApiResource resource, ObjectKey key, String uid) {
         try {
-            String answer = context.api().client().raw(path);
-            return answer == null ? Optional.empty() : Optional.of(Json.parse(answer));
+            return context.api()
+                    .findServed(resource, key)
+                    .filter(live -> live.path("metadata").path("uid").asString().equals(uid));
         } catch (KubernetesClientException e) {
-            if (e.getCode() == 404) {
-                return Optional.empty();
+            if (e.getCode() != 404) {
+                throw e;
             }
-            throw e;
+            discoveryTask.wake();
+            throw new KindNotServed("%s is not served in version %s".formatted(resource.groupResource(), resource.apiVersion()));
         }
     }
 }
