@@ -302,7 +302,7 @@ public final class CriClient implements AutoCloseable {
                         .getUrl());
     }
 
-    /** Returns the resource usage of every running container. */
+    /** Returns the resource usage of every container. Exited containers are included, so a name can occur several times in a pod. */
     public List<ContainerStats> containerStats() {
         return containerStats(ContainerStatsFilter.getDefaultInstance());
     }

@@ -3,7 +3,6 @@ package io.kvorum.kubelet.pod.runtime;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.runtime.Container;
 import io.kvorum.cri.runtime.ContainerState;
-import io.kvorum.cri.runtime.ContainerStats;
 import io.kvorum.cri.runtime.ContainerStatus;
 import io.kvorum.cri.runtime.Mount;
 import io.kvorum.cri.runtime.PodSandbox;
@@ -171,13 +170,8 @@ public final class RuntimeObserver {
 
     public Map<String, Map<String, Long>> layerBytes() {
         Map<String, Map<String, Long>> bytes = new HashMap<>();
-        for (ContainerStats stats : cri.containerStats()) {
-            Map<String, String> labels = stats.getAttributes().getLabelsMap();
-            PodLabels.podOf(labels)
-                    .ifPresent(pod -> bytes.computeIfAbsent(pod.uid(), _ -> new HashMap<>())
-                            .put(
-                                    labels.getOrDefault(PodLabels.CONTAINER_NAME, ""),
-                                    stats.getWritableLayer().getUsedBytes().getValue()));
+        for (RunningContainer running : RunningContainer.list(cri)) {
+            bytes.computeIfAbsent(running.pod().uid(), _ -> new HashMap<>()).put(running.name(), running.layerBytes());
         }
         return bytes;
     }

@@ -3,21 +3,17 @@ package io.kvorum.kubelet.server.metrics;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.runtime.Container;
-import io.kvorum.cri.runtime.ContainerState;
-import io.kvorum.cri.runtime.ContainerStats;
 import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.HostInfo;
-import io.kvorum.kubelet.pod.runtime.PodLabels;
+import io.kvorum.kubelet.pod.runtime.RunningContainer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,21 +42,13 @@ public final class ContainerMetrics {
         MetricsText text = new MetricsText();
         machine(text);
         ContainerCgroups places = new ContainerCgroups(cgroups, driver, pods.get());
-        Map<String, Long> written = new HashMap<>();
-        for (ContainerStats stats : cri.containerStats()) {
-            written.put(
-                    stats.getAttributes().getId(),
-                    stats.getWritableLayer().getUsedBytes().getValue());
-        }
         Map<String, String> devices = devices();
         Set<String> networks = new HashSet<>();
-        for (Container container : cri.listContainers(Map.of())) {
-            Optional<PodRef> ref = PodLabels.podOf(container.getLabelsMap());
-            if (container.getState() != ContainerState.CONTAINER_RUNNING || ref.isEmpty()) {
-                continue;
-            }
-            String cgroup = places.of(ref.get(), container.getId());
-            SortedMap<String, String> labels = labels(ref.get(), container, cgroup);
+        for (RunningContainer running : RunningContainer.list(cri)) {
+            PodRef ref = running.pod();
+            Container container = running.container();
+            String cgroup = places.of(ref, container.getId());
+            SortedMap<String, String> labels = labels(ref, container, cgroup);
             addCgroup(cgroup, labels, text);
             for (DiskReadings disk : cgroups.disks(cgroup)) {
                 SortedMap<String, String> ofDisk = new TreeMap<>(labels);
@@ -69,9 +57,9 @@ public final class ContainerMetrics {
             }
             text.add("container_last_seen", labels, now.getEpochSecond());
             text.add("container_start_time_seconds", labels, container.getCreatedAt() / 1e9);
-            text.add("container_fs_usage_bytes", labels, written.getOrDefault(container.getId(), 0L));
-            if (networks.add(ref.get().uid())) {
-                SortedMap<String, String> ofPod = ofPod(ref.get());
+            text.add("container_fs_usage_bytes", labels, running.layerBytes());
+            if (networks.add(ref.uid())) {
+                SortedMap<String, String> ofPod = ofPod(ref);
                 String podCgroup = cgroup.substring(0, Math.max(1, cgroup.lastIndexOf('/')));
                 ofPod.put("id", podCgroup);
                 if (!podCgroup.equals("/")) {
@@ -80,7 +68,7 @@ public final class ContainerMetrics {
                 // Upstream attributes the network to the sandbox, which has an image and a name, but no container
                 // label.
                 ofPod.putAll(Map.of("image", "pause", "name", container.getPodSandboxId()));
-                network(places.network(ref.get(), cgroup), ofPod, text);
+                network(places.network(ref, cgroup), ofPod, text);
             }
         }
         return text.toString();

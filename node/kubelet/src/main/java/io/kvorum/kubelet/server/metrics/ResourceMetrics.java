@@ -1,14 +1,11 @@
 package io.kvorum.kubelet.server.metrics;
 
 import io.kvorum.cri.CriClient;
-import io.kvorum.cri.runtime.Container;
-import io.kvorum.cri.runtime.ContainerState;
 import io.kvorum.cri.runtime.ContainerStats;
 import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.linux.HostInfo;
-import io.kvorum.kubelet.pod.runtime.PodLabels;
+import io.kvorum.kubelet.pod.runtime.RunningContainer;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -28,29 +25,23 @@ public final class ResourceMetrics {
     public String text() {
         MetricsText text = new MetricsText();
         SortedMap<String, PodSum> pods = new TreeMap<>();
-        for (ContainerStats stats : cri.containerStats()) {
-            Map<String, String> known = stats.getAttributes().getLabelsMap();
-            Optional<PodRef> pod = PodLabels.podOf(known);
-            if (pod.isPresent()) {
-                SortedMap<String, String> labels = labels(pod.get());
-                labels.put("container", known.getOrDefault(PodLabels.CONTAINER_NAME, ""));
+        for (RunningContainer running : RunningContainer.list(cri)) {
+            ContainerStats stats = running.stats();
+            SortedMap<String, String> labels = labels(running.pod());
+            labels.put("container", running.name());
+            text.add("container_start_time_seconds", labels, running.container().getCreatedAt() / NANOS);
+            // a zero for an unmeasured container would turn all its CPU time into the usage of the next interval
+            if (stats.hasCpu()) {
                 text.add("container_cpu_usage_seconds_total", labels, cpuNanos(stats) / NANOS);
                 text.add("container_memory_working_set_bytes", labels, workingSet(stats));
-                pods.merge(pod.get().uid(), new PodSum(pod.get(), cpuNanos(stats), workingSet(stats)), PodSum::plus);
+                var sum = new PodSum(running.pod(), cpuNanos(stats), workingSet(stats));
+                pods.merge(running.pod().namespace() + "/" + running.pod().name(), sum, PodSum::plus);
             }
         }
         pods.values().forEach(pod -> {
             text.add("pod_cpu_usage_seconds_total", labels(pod.ref()), pod.cpuNanos() / NANOS);
             text.add("pod_memory_working_set_bytes", labels(pod.ref()), pod.memoryBytes());
         });
-        for (Container container : cri.listContainers(Map.of())) {
-            Optional<PodRef> pod = PodLabels.podOf(container.getLabelsMap());
-            if (pod.isPresent() && container.getState() == ContainerState.CONTAINER_RUNNING) {
-                SortedMap<String, String> labels = labels(pod.get());
-                labels.put("container", container.getMetadata().getName());
-                text.add("container_start_time_seconds", labels, container.getCreatedAt() / NANOS);
-            }
-        }
         return text.add("node_cpu_usage_seconds_total", new TreeMap<>(), machine.busyNanos() / NANOS)
                 .add(
                         "node_memory_working_set_bytes",

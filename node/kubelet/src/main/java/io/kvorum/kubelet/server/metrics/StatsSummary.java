@@ -4,8 +4,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.runtime.Container;
-import io.kvorum.cri.runtime.ContainerState;
-import io.kvorum.cri.runtime.ContainerStats;
 import io.kvorum.cri.runtime.FilesystemUsage;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.config.NodePaths;
@@ -13,7 +11,7 @@ import io.kvorum.kubelet.csi.VolumeStatistics;
 import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.HostInfo;
-import io.kvorum.kubelet.pod.runtime.PodLabels;
+import io.kvorum.kubelet.pod.runtime.RunningContainer;
 import io.kvorum.model.linux.FileSystemUsage;
 import java.io.File;
 import java.nio.file.Path;
@@ -23,7 +21,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -61,32 +58,28 @@ public final class StatsSummary {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         node(root.putObject("node"), now);
         ArrayNode list = root.putArray("pods");
-        Map<String, FilesystemUsage> written = new HashMap<>();
-        for (ContainerStats stats : cri.containerStats()) {
-            written.put(stats.getAttributes().getId(), stats.getWritableLayer());
-        }
         List<Pod> present = pods.get();
         ContainerCgroups places = new ContainerCgroups(cgroups, driver, present);
         SortedMap<ObjectKey, VolumeStatistics> full = volumes.measure();
         Map<String, ObjectNode> known = new HashMap<>();
         Set<String> measured = new HashSet<>(Set.of(NODE));
-        for (Container container : cri.listContainers(Map.of())) {
-            Optional<PodRef> ref = PodLabels.podOf(container.getLabelsMap());
-            if (ref.isPresent() && container.getState() == ContainerState.CONTAINER_RUNNING) {
-                String cgroup = places.of(ref.get(), container.getId());
+        for (RunningContainer running : RunningContainer.list(cri)) {
+            PodRef ref = running.pod();
+            Container container = running.container();
+                String cgroup = places.of(ref, container.getId());
                 Instant start = Instant.ofEpochSecond(0, container.getCreatedAt());
-                ObjectNode pod = known.computeIfAbsent(ref.get().uid(), uid -> {
+                ObjectNode pod = known.computeIfAbsent(ref.uid(), uid -> {
                     String parent = cgroup.substring(0, Math.max(1, cgroup.lastIndexOf('/')));
                     measured.add(parent);
-                    return pod(list.addObject(), ref.get(), parent, start, now)
-                            .setAll(network(places.network(ref.get(), cgroup), "eth0", now));
+                    return pod(list.addObject(), ref, parent, start, now)
+                            .setAll(network(places.network(ref, cgroup), "eth0", now));
                 });
                 measured.add(cgroup);
                 ObjectNode entry = pod.withArrayProperty("containers").addObject();
                 entry.put("name", container.getMetadata().getName()).put("startTime", start.toString());
                 use(entry, cgroup, start, now);
-                disk(entry.putObject("rootfs"), written.get(container.getId()), now);
-                logs(entry.putObject("logs"), ref.get(), container, now);
+                disk(entry.putObject("rootfs"), running.stats().getWritableLayer(), now);
+                logs(entry.putObject("logs"), ref, container, now);
                 ObjectNode storage = pod.withObjectProperty("ephemeral-storage");
                 long bytes = storage.path("usedBytes").asLong(0)
                         + entry.at("/rootfs/usedBytes").asLong()
@@ -98,7 +91,6 @@ public final class StatsSummary {
                         .deepCopy()
                         .put("usedBytes", bytes)
                         .put("inodesUsed", files));
-            }
         }
         processors.keep(measured);
         for (Pod pod : present) {
@@ -246,9 +238,9 @@ public final class StatsSummary {
         target.put("inodesUsed", files == null ? 0 : files.length);
     }
 
-    private void disk(ObjectNode target, @Nullable FilesystemUsage written, Instant now) {
+    private void disk(ObjectNode target, FilesystemUsage written, Instant now) {
         fileSystem(target, paths.containerdRoot(), now);
-        target.put("usedBytes", written == null ? 0 : written.getUsedBytes().getValue());
-        target.put("inodesUsed", written == null ? 0 : written.getInodesUsed().getValue());
+        target.put("usedBytes", written.getUsedBytes().getValue());
+        target.put("inodesUsed", written.getInodesUsed().getValue());
     }
 }
