@@ -8,9 +8,14 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>model</artifactId>
-  <description>Value types that all modules share. Depends only on the JDK.</description>
+  <description>Value types that all modules share. Only the package regex needs a library, RE2/J.</description>
 
   <dependencies>
+    <dependency>
+      <groupId>com.google.re2j</groupId>
+      <artifactId>re2j</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>

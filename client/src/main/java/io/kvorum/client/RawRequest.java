@@ -58,7 +58,9 @@ final class RawRequest {
 
     private static boolean isAbout(@Nullable String status, String name) {
         try {
-            return status != null && Json.parse(status).at("/details/name").asString("").equals(name) && !name.isEmpty();
+            return status != null
+                    && Json.parse(status).at("/details/name").asString("").equals(name)
+                    && !name.isEmpty();
         } catch (JacksonException e) {
             return false;
         }

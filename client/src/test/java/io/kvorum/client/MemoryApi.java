@@ -441,7 +441,8 @@ public final class MemoryApi implements Endpoint {
     private ObjectNode existing(Target target) {
         ObjectNode found = objects.get(new Target(target.resource, target.namespace, target.name, "").key());
         if (found == null) {
-            var missing = new Rejected(404, "NotFound", target.resource.groupResource() + " \"" + target.name + "\" not found");
+            var missing = new Rejected(
+                    404, "NotFound", target.resource.groupResource() + " \"" + target.name + "\" not found");
             missing.name = target.name;
             throw missing;
         }

@@ -197,7 +197,8 @@ final class ChartJob {
                 "REPEAT_FIRST_INSTALL",
                 Boolean.toString(isDefault && !chart.is("takeOwnership")),
                 "FORCE_CONFLICTS",
-                Boolean.toString(chart.forceConflicts().isEmpty() && chart.serverSide().isEmpty())));
+                Boolean.toString(
+                        chart.forceConflicts().isEmpty() && chart.serverSide().isEmpty())));
     }
 
     /** Returns true if the Job handles failures and conflicts as the chart requires. */
@@ -205,7 +206,8 @@ final class ChartJob {
         return Json.of(job)
                 .at("/spec/template/spec/containers/0/env")
                 .valueStream()
-                .map(each -> Map.entry(each.path("name").asString(""), each.path("value").asString("")))
+                .map(each -> Map.entry(
+                        each.path("name").asString(""), each.path("value").asString("")))
                 .toList()
                 .containsAll(policies(chart).entrySet());
     }

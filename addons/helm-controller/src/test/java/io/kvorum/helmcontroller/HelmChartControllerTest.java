@@ -328,7 +328,10 @@ class HelmChartControllerTest {
     void reinstallCountsOnceItIsWrittenAgain() {
         storeWithReinstall("annotations: {helmcharts.cattle.io/managed-by: helm-controller}");
         assertThat(environment(installation())).containsEntry("FAILURE_POLICY", "retry");
-        assertThat(Json.of(api.find(HelmChart.class, SHOP).orElseThrow()).path("spec").has("failurePolicy")).isFalse();
+        assertThat(Json.of(api.find(HelmChart.class, SHOP).orElseThrow())
+                        .path("spec")
+                        .has("failurePolicy"))
+                .isFalse();
 
         api.mergePatch(HelmChart.class, SHOP, "{\"spec\":{\"failurePolicy\":\"reinstall\"}}");
 
@@ -514,7 +517,8 @@ class HelmChartControllerTest {
         HelmChart object = Serialization.unmarshal(
                 "---\n{metadata: {name: shop, namespace: kube-system}, spec: {valuesSecrets: [{name: till, keys: [pin]}]}}",
                 HelmChart.class);
-        Chart chart = new Chart(ObjectKey.of(object), Json.of(object), Json.object().path("spec"), "");
+        Chart chart =
+                new Chart(ObjectKey.of(object), Json.of(object), Json.object().path("spec"), "");
         String without = ChartHash.of(chart, api);
         api.create(new SecretBuilder()
                 .withNewMetadata()

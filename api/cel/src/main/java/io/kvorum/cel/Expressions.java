@@ -37,14 +37,11 @@ import java.util.stream.Stream;
  */
 public final class Expressions {
     private static final int MAX_ITERATIONS = 1_000_000;
-    /** The same size limit as for patterns in schemas. */
-    private static final int LARGEST_PATTERN = 100_000;
 
     private static final CelOptions OPTIONS = CelOptions.current()
             .enableHeterogeneousNumericComparisons(true)
             .enableOptionalSyntax(true)
             .comprehensionMaxIterations(MAX_ITERATIONS)
-            .maxRegexProgramSize(LARGEST_PATTERN)
             .build();
 
     private static final List<Object> LIBRARIES = List.of(

@@ -20,12 +20,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Replaces the standard functions that behave differently in Kubernetes: equality, list concatenation and {@code string()}. Thread-safe. */
+/**
+ * Replaces the standard functions that behave differently in Kubernetes: equality, list concatenation and {@code string()}. Also replaces
+ * {@code matches}, because the library limits a pattern's size only after compiling it. Thread-safe.
+ */
 @SuppressWarnings("Immutable")
 final class StandardOverrides implements CelRuntimeLibrary {
     static final CelStandardFunctions REMAINING = CelStandardFunctions.newBuilder()
             .excludeFunctions(
-                    StandardFunction.EQUALS, StandardFunction.NOT_EQUALS, StandardFunction.ADD, StandardFunction.STRING)
+                    StandardFunction.EQUALS,
+                    StandardFunction.NOT_EQUALS,
+                    StandardFunction.ADD,
+                    StandardFunction.STRING,
+                    StandardFunction.MATCHES)
             .build();
 
     private final CelOptions options;
@@ -44,6 +51,10 @@ final class StandardOverrides implements CelRuntimeLibrary {
                 "_!=_",
                 CelFunctionBinding.from(
                         "not_equals", Object.class, Object.class, (one, other) -> !isEqual(one, other))));
+        builder.addFunctionBindings(CelFunctionBinding.fromOverloads(
+                "matches",
+                CelFunctionBinding.from("matches", String.class, String.class, StringFunctions::matches),
+                CelFunctionBinding.from("matches_string", String.class, String.class, StringFunctions::matches)));
         replace(
                 builder,
                 "_+_",

@@ -5,11 +5,11 @@ import static io.kvorum.cel.KubernetesFunctions.TEXT;
 import static io.kvorum.cel.KubernetesFunctions.TEXTS;
 
 import com.google.re2j.Matcher;
-import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import dev.cel.common.types.ListType;
 import dev.cel.common.types.SimpleType;
 import io.kvorum.cel.Functions.Parameter;
+import io.kvorum.model.regex.BoundedRegex;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -136,10 +136,14 @@ final class StringFunctions {
 
     private static Matcher matcher(String text, String pattern) {
         try {
-            return Pattern.compile(pattern).matcher(text);
+            return BoundedRegex.compile(pattern).matcher(text);
         } catch (PatternSyntaxException e) {
             throw Functions.failed("Illegal regex: " + e.getMessage());
         }
+    }
+
+    static boolean matches(String text, String pattern) {
+        return matcher(text, pattern).find();
     }
 
     private static String find(String text, String pattern) {

@@ -114,6 +114,10 @@ final class ExpressionsTest {
                 "any.labels['x'] == 'a'|no such key: x",
                 "any.tags[5] == 'a'|index out of bounds: 5",
                 "quantity('x').sign() == 1|quantities must match the regular expression",
+                "any.name.find('((a{1000}){1000})' + '{1000}') == ''|Illegal regex",
+                "any.name.findAll('((a{1000}){1000})' + '{1000}') == []|Illegal regex",
+                "any.name.matches('((a{1000}){1000})' + '{1000}')|Illegal regex",
+                "matches('a', '((a{1000}){1000}){1000}')|Illegal regex",
                 "any.name > 1|no such overload",
                 "1 / (self.replicas - 3) == 1|division by zero",
             })

@@ -90,7 +90,9 @@ public final class DefaultedFailurePolicy {
         return value(object).equals(REINSTALL)
                 && owners(object).stream()
                         .noneMatch(owner -> owner.path("operation").asString("").equals("Apply"))
-                && lastApplied(object).filter(each -> value(each).equals(REINSTALL)).isEmpty();
+                && lastApplied(object)
+                        .filter(each -> value(each).equals(REINSTALL))
+                        .isEmpty();
     }
 
     private static List<JsonNode> owners(JsonNode object) {

@@ -2,6 +2,7 @@ package io.kvorum.kinds.custom;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.kvorum.model.regex.BoundedRegex;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -11,30 +12,19 @@ import java.util.Map;
  * depends only on the lengths of the pattern and the input. Thread-safe.
  */
 public final class RegexCache {
-    /** The limit for one pattern, in instructions of about 50 bytes each. Typical patterns have a few hundred. */
-    private static final int LARGEST = 100_000;
-
     /** The capacity in instructions and characters: several hundred typical patterns. */
     private static final int SPACE = 200_000;
 
     private final Map<String, Pattern> compiled = new LinkedHashMap<>(16, 0.75f, true);
     private long used;
 
-    /** @throws PatternSyntaxException if the expression is not valid RE2 or is too large */
-    static Pattern compile(String expression) {
-        if (RegexProgramSize.of(expression) > LARGEST) {
-            throw new PatternSyntaxException("expression too large");
-        }
-        return Pattern.compile(expression);
-    }
-
-    /** @throws PatternSyntaxException if {@link #compile} rejects the expression */
+    /** @throws PatternSyntaxException if {@link BoundedRegex} rejects the expression */
     synchronized Pattern of(String expression) {
         Pattern known = compiled.get(expression);
         if (known != null) {
             return known;
         }
-        Pattern pattern = compile(expression);
+        Pattern pattern = BoundedRegex.compile(expression);
         compiled.put(expression, pattern);
         used += size(pattern);
         Iterator<Pattern> eldest = compiled.values().iterator();

@@ -4,6 +4,7 @@ import com.google.re2j.Pattern;
 import io.kvorum.apimachinery.naming.Names;
 import io.kvorum.model.GoDuration;
 import io.kvorum.model.IpNetwork;
+import io.kvorum.model.regex.BoundedRegex;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.DateTimeException;
@@ -22,7 +23,7 @@ import java.util.regex.MatchResult;
  */
 final class StringFormats {
     private static final Pattern TIME =
-            Pattern.compile("([01]\\d|2[0-3]):[0-5]\\d:[0-5]\\d(.\\d+)?(z|[+-]\\d\\d:\\d\\d)");
+            BoundedRegex.compile("([01]\\d|2[0-3]):[0-5]\\d:[0-5]\\d(.\\d+)?(z|[+-]\\d\\d:\\d\\d)");
     private static final java.util.regex.Pattern AMOUNT = java.util.regex.Pattern.compile("(\\d+)\\s*([A-Za-zµ]+)");
     /** The names of each unit; the last one is the prefix of its longer names. */
     private static final List<List<String>> UNITS = List.of(
@@ -95,7 +96,7 @@ final class StringFormats {
     }
 
     private static Predicate<String> shape(String pattern) {
-        Pattern compiled = Pattern.compile(pattern);
+        Pattern compiled = BoundedRegex.compile(pattern);
         return compiled::matches;
     }
 

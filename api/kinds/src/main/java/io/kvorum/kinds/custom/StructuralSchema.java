@@ -11,6 +11,7 @@ import static io.kvorum.kinds.custom.SchemaKeywords.PRESERVE;
 import com.google.re2j.PatternSyntaxException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.validation.Field;
+import io.kvorum.model.regex.BoundedRegex;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -183,7 +184,7 @@ final class StructuralSchema {
     private static void pattern(Field pattern) {
         try {
             if (!pattern.isEmpty()) {
-                RegexCache.compile(pattern.text());
+                BoundedRegex.compile(pattern.text());
             }
         } catch (PatternSyntaxException e) {
             pattern.invalid("must be a valid regular expression, but isn't: " + e.getMessage());

@@ -469,7 +469,8 @@ public final class GarbageCollector implements Controller {
     }
 
     private ApiResource current(OwnerGraph.Node node) {
-        return resourcesByKind.getOrDefault(node.resource().group() + "/" + node.resource().kind(), node.resource());
+        return resourcesByKind.getOrDefault(
+                node.resource().group() + "/" + node.resource().kind(), node.resource());
     }
 
     /** Returns empty only if the object is known to be gone. If its version is not served, the caller fails and is retried. */
@@ -483,7 +484,8 @@ public final class GarbageCollector implements Controller {
                 throw e;
             }
             discoveryTask.wake();
-            throw new KindNotServed("%s is not served in version %s".formatted(resource.groupResource(), resource.apiVersion()));
+            throw new KindNotServed(
+                    "%s is not served in version %s".formatted(resource.groupResource(), resource.apiVersion()));
         }
     }
 }

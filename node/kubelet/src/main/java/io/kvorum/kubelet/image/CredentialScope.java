@@ -1,10 +1,11 @@
 package io.kvorum.kubelet.image;
 
+import com.google.re2j.Pattern;
+import io.kvorum.model.regex.BoundedRegex;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /**
  * The images that a key of a Docker configuration matches: a host with {@code *} wildcards in its labels, a port and a path prefix, such
@@ -17,6 +18,7 @@ record CredentialScope(List<String> hostParts, String port, String path) {
             .reversed()
             .thenComparing(scope -> scope.hostParts.toString().contains("*"));
 
+    private static final int LONGEST_HOST = 253;
     private static final Set<String> DOCKER_HUB = Set.of("index.docker.io", "registry-1.docker.io");
 
     /** Parses a key as users and {@code docker login} write it, with an optional scheme and API version. */
@@ -69,7 +71,9 @@ record CredentialScope(List<String> hostParts, String port, String path) {
     }
 
     private static boolean matches(String glob, String part) {
-        String pattern = Pattern.quote(glob).replace("*", "\\E.*\\Q").replace("?", "\\E.\\Q");
-        return glob.equals(part) || Pattern.matches(pattern, part);
+        String pattern = Pattern.quote(glob).replace("\\*", ".*").replace("\\?", ".");
+        return glob.equals(part)
+                || (glob.length() <= LONGEST_HOST
+                        && BoundedRegex.compile(pattern).matches(part));
     }
 }

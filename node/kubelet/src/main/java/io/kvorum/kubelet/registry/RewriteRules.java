@@ -2,13 +2,14 @@ package io.kvorum.kubelet.registry;
 
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
+import io.kvorum.model.regex.BoundedRegex;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 
 /** The {@code rewrite} rules of a mirror, in the syntax of Go's regular expressions. The first rule that matches applies. Immutable. */
 public record RewriteRules(List<Rule> rules) {
-    private static final Pattern REFERENCE = Pattern.compile("\\$(?:(\\$)|\\{(\\w+)\\}|(\\w+))");
+    private static final Pattern REFERENCE = BoundedRegex.compile("\\$(?:(\\$)|\\{(\\w+)\\}|(\\w+))");
 
     public RewriteRules {
         rules = List.copyOf(rules);

@@ -2,6 +2,7 @@ package io.kvorum.network.dns;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.kvorum.model.regex.BoundedRegex;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -60,7 +61,7 @@ final class Corefile {
      */
     static Pattern pattern(String expression) {
         try {
-            return Pattern.compile(expression, Pattern.CASE_INSENSITIVE);
+            return BoundedRegex.compile(expression, Pattern.CASE_INSENSITIVE);
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -5,6 +5,7 @@ import com.google.re2j.Pattern;
 import io.fabric8.kubernetes.api.model.Node;
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
+import io.kvorum.model.regex.BoundedRegex;
 import io.kvorum.network.RuleValues;
 import io.kvorum.network.dns.DnsConfig;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ record BalancerScope(List<IpNetwork> networks, List<String> boundPorts) {
 
     private static final String ADDRESSES = "kvorum.io/servicelb-addresses";
     private static final String BOUND_PORTS = "kvorum.io/bound-ports";
-    private static final Pattern BOUND = Pattern.compile("(TCP|UDP)/\\[?([0-9a-f.:]+)]?:(\\d{1,5})");
+    private static final Pattern BOUND = BoundedRegex.compile("(TCP|UDP)/\\[?([0-9a-f.:]+)]?:(\\d{1,5})");
 
     BalancerScope {
         networks = List.copyOf(networks);

@@ -362,4 +362,11 @@ class CustomDnsTest {
 
         assertThat(custom.problems()).singleElement().asString().contains(part);
     }
+
+    @Test
+    void oversizedRegularExpressionIsReported() {
+        configure("till.override", "rewrite name regex ((a{1000}){1000}){1000} till.default.svc.cluster.local");
+
+        assertThat(custom.problems()).singleElement().asString().contains("expression too large");
+    }
 }

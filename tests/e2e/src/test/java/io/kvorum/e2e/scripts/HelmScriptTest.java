@@ -70,7 +70,8 @@ final class HelmScriptTest {
                   get) %s ;;
                 esac""".formatted(manifest));
 
-        String output = script.run(chart().with("FAILURE_POLICY", "reinstall"), "install").expectSuccess();
+        String output = script.run(chart().with("FAILURE_POLICY", "reinstall"), "install")
+                .expectSuccess();
 
         assertThat(output).contains("helm upgrade shop");
         assertThat(output.contains("helm uninstall")).isEqualTo(isUninstalled);
@@ -93,7 +94,8 @@ final class HelmScriptTest {
                   history) %s ;;
                 esac""".formatted(history));
 
-        String output = script.run(chart().with("REPEAT_FIRST_INSTALL", repeats), "install").expectSuccess();
+        String output = script.run(chart().with("REPEAT_FIRST_INSTALL", repeats), "install")
+                .expectSuccess();
 
         assertThat(output).contains("helm upgrade shop");
         assertThat(output.contains("helm uninstall")).isEqualTo(isUninstalled);
@@ -115,7 +117,8 @@ final class HelmScriptTest {
                   upgrade) echo "$*" ;;
                 esac""".formatted(releases, metadata));
 
-        String output = script.run(chart().with("FORCE_CONFLICTS", "true"), "install").expectSuccess();
+        String output =
+                script.run(chart().with("FORCE_CONFLICTS", "true"), "install").expectSuccess();
 
         assertThat(output.contains("--force-conflicts")).isEqualTo(isForced);
     }

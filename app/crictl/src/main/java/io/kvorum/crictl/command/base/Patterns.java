@@ -1,8 +1,9 @@
 package io.kvorum.crictl.command.base;
 
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
 import io.kvorum.crictl.session.Failure;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
+import io.kvorum.model.regex.BoundedRegex;
 
 /** Compiles user-supplied regular expressions. */
 public final class Patterns {
@@ -10,7 +11,7 @@ public final class Patterns {
 
     public static Pattern of(String text) {
         try {
-            return Pattern.compile(text);
+            return BoundedRegex.compile(text);
         } catch (PatternSyntaxException malformed) {
             throw new Failure("invalid regular expression \"%s\": %s".formatted(text, malformed.getDescription()));
         }

@@ -1,5 +1,6 @@
 package io.kvorum.crictl.command.container;
 
+import com.google.re2j.Pattern;
 import io.kvorum.cri.runtime.Container;
 import io.kvorum.cri.runtime.ContainerFilter;
 import io.kvorum.cri.runtime.ContainerState;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * A container filter. An empty string or map matches everything.

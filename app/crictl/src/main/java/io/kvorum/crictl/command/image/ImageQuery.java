@@ -1,5 +1,6 @@
 package io.kvorum.crictl.command.image;
 
+import com.google.re2j.Pattern;
 import io.kvorum.cri.runtime.Image;
 import io.kvorum.crictl.command.base.Patterns;
 import io.kvorum.crictl.session.Failure;
@@ -7,7 +8,6 @@ import io.kvorum.crictl.session.Session;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** An image filter: an optional name, and the {@code --filter} conditions applied in order. */
 record ImageQuery(String name, List<String> conditions) {

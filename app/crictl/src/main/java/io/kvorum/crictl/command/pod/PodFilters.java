@@ -1,5 +1,6 @@
 package io.kvorum.crictl.command.pod;
 
+import com.google.re2j.Pattern;
 import io.kvorum.cri.runtime.PodSandbox;
 import io.kvorum.cri.runtime.PodSandboxFilter;
 import io.kvorum.cri.runtime.PodSandboxState;
@@ -14,7 +15,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
 /** The shared flags and logic for selecting pods. */

@@ -30,8 +30,12 @@ public record RunningContainer(PodRef pod, Container container, ContainerStats s
                 .filter(container -> container.getState() == ContainerState.CONTAINER_RUNNING)
                 .sorted(Comparator.comparingLong(Container::getCreatedAt))
                 .forEach(container -> PodLabels.podOf(container.getLabelsMap())
-                        .map(pod -> new RunningContainer(pod, container, measured.getOrDefault(container.getId(), ContainerStats.getDefaultInstance())))
-                        .ifPresent(each -> byName.put(String.join("/", each.pod.namespace(), each.pod.name(), each.name()), each)));
+                        .map(pod -> new RunningContainer(
+                                pod,
+                                container,
+                                measured.getOrDefault(container.getId(), ContainerStats.getDefaultInstance())))
+                        .ifPresent(each -> byName.put(
+                                String.join("/", each.pod.namespace(), each.pod.name(), each.name()), each)));
         return List.copyOf(byName.values());
     }
 

@@ -66,31 +66,31 @@ public final class StatsSummary {
         for (RunningContainer running : RunningContainer.list(cri)) {
             PodRef ref = running.pod();
             Container container = running.container();
-                String cgroup = places.of(ref, container.getId());
-                Instant start = Instant.ofEpochSecond(0, container.getCreatedAt());
-                ObjectNode pod = known.computeIfAbsent(ref.uid(), uid -> {
-                    String parent = cgroup.substring(0, Math.max(1, cgroup.lastIndexOf('/')));
-                    measured.add(parent);
-                    return pod(list.addObject(), ref, parent, start, now)
-                            .setAll(network(places.network(ref, cgroup), "eth0", now));
-                });
-                measured.add(cgroup);
-                ObjectNode entry = pod.withArrayProperty("containers").addObject();
-                entry.put("name", container.getMetadata().getName()).put("startTime", start.toString());
-                use(entry, cgroup, start, now);
-                disk(entry.putObject("rootfs"), running.stats().getWritableLayer(), now);
-                logs(entry.putObject("logs"), ref, container, now);
-                ObjectNode storage = pod.withObjectProperty("ephemeral-storage");
-                long bytes = storage.path("usedBytes").asLong(0)
-                        + entry.at("/rootfs/usedBytes").asLong()
-                        + entry.at("/logs/usedBytes").asLong();
-                long files = storage.path("inodesUsed").asLong(0)
-                        + entry.at("/rootfs/inodesUsed").asLong()
-                        + entry.at("/logs/inodesUsed").asLong();
-                storage.setAll(entry.withObjectProperty("logs")
-                        .deepCopy()
-                        .put("usedBytes", bytes)
-                        .put("inodesUsed", files));
+            String cgroup = places.of(ref, container.getId());
+            Instant start = Instant.ofEpochSecond(0, container.getCreatedAt());
+            ObjectNode pod = known.computeIfAbsent(ref.uid(), uid -> {
+                String parent = cgroup.substring(0, Math.max(1, cgroup.lastIndexOf('/')));
+                measured.add(parent);
+                return pod(list.addObject(), ref, parent, start, now)
+                        .setAll(network(places.network(ref, cgroup), "eth0", now));
+            });
+            measured.add(cgroup);
+            ObjectNode entry = pod.withArrayProperty("containers").addObject();
+            entry.put("name", container.getMetadata().getName()).put("startTime", start.toString());
+            use(entry, cgroup, start, now);
+            disk(entry.putObject("rootfs"), running.stats().getWritableLayer(), now);
+            logs(entry.putObject("logs"), ref, container, now);
+            ObjectNode storage = pod.withObjectProperty("ephemeral-storage");
+            long bytes = storage.path("usedBytes").asLong(0)
+                    + entry.at("/rootfs/usedBytes").asLong()
+                    + entry.at("/logs/usedBytes").asLong();
+            long files = storage.path("inodesUsed").asLong(0)
+                    + entry.at("/rootfs/inodesUsed").asLong()
+                    + entry.at("/logs/inodesUsed").asLong();
+            storage.setAll(entry.withObjectProperty("logs")
+                    .deepCopy()
+                    .put("usedBytes", bytes)
+                    .put("inodesUsed", files));
         }
         processors.keep(measured);
         for (Pod pod : present) {

@@ -65,8 +65,22 @@ class RestartedContainerMetricsTest {
     /** @param value the creation time and every measurement */
     private void add(String pod, String uid, ContainerState state, long value) {
         Map<String, String> labels = Map.of(
-                PodLabels.POD_NAMESPACE, "default", PodLabels.POD_NAME, pod, PodLabels.POD_UID, uid, PodLabels.CONTAINER_NAME, "main");
-        containers.addContainersBuilder().setId("c" + value).setState(state).setCreatedAt(value).putAllLabels(labels).getMetadataBuilder().setName("main");
+                PodLabels.POD_NAMESPACE,
+                "default",
+                PodLabels.POD_NAME,
+                pod,
+                PodLabels.POD_UID,
+                uid,
+                PodLabels.CONTAINER_NAME,
+                "main");
+        containers
+                .addContainersBuilder()
+                .setId("c" + value)
+                .setState(state)
+                .setCreatedAt(value)
+                .putAllLabels(labels)
+                .getMetadataBuilder()
+                .setName("main");
         var measured = stats.addStatsBuilder();
         measured.getAttributesBuilder().setId("c" + value).putAllLabels(labels);
         measured.getCpuBuilder().getUsageCoreNanoSecondsBuilder().setValue(value);
@@ -82,7 +96,8 @@ class RestartedContainerMetricsTest {
                 .containsExactly(
                         "container_memory_working_set_bytes{container=\"main\",namespace=\"default\",pod=\"web\"} 7",
                         "pod_memory_working_set_bytes{namespace=\"default\",pod=\"web\"} 7");
-        assertThat(text.lines().map(line -> line.substring(0, line.lastIndexOf(' ')))).doesNotHaveDuplicates();
+        assertThat(text.lines().map(line -> line.substring(0, line.lastIndexOf(' '))))
+                .doesNotHaveDuplicates();
         assertThat(text).doesNotContain("pod=\"job\"");
     }
 
@@ -103,7 +118,9 @@ class RestartedContainerMetricsTest {
                 .at(Instant.now())
                 .path("pods");
 
-        assertThat(pods.findValues("rootfs")).extracting(each -> each.path("usedBytes").asLong()).containsExactly(7L);
+        assertThat(pods.findValues("rootfs"))
+                .extracting(each -> each.path("usedBytes").asLong())
+                .containsExactly(7L);
     }
 
     @Test
@@ -123,7 +140,8 @@ class RestartedContainerMetricsTest {
         }
 
         @Override
-        public void listContainerStats(ListContainerStatsRequest request, StreamObserver<ListContainerStatsResponse> caller) {
+        public void listContainerStats(
+                ListContainerStatsRequest request, StreamObserver<ListContainerStatsResponse> caller) {
             respond(caller, stats.build());
         }
     }

@@ -1,4 +1,4 @@
-package io.kvorum.kinds.custom;
+package io.kvorum.model.regex;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,15 +16,44 @@ final class RegexProgramSize {
     private static final int DEEPEST = 1_000;
     private static final int MAX_DIGITS = 4;
     private static final Pattern REPETITION = Pattern.compile("\\{(\\d+)(?:,(\\d*))?}");
+    /** Parts without an instruction, after which a repetition applies to the part before them. */
+    private static final Pattern TRANSPARENT = Pattern.compile("\\(\\?[a-zA-Z-]*+\\)|\\\\Q\\\\E");
+
+    private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\[pP]");
+    /** The size of a Unicode class's table in instructions. Repetitions share the table. */
+    private static final int TABLE = 100;
+
+    private static final Pattern NAMED_CLASS = Pattern.compile("\\[:\\^?[a-z]++:]");
 
     private RegexProgramSize() {}
 
     static long of(String expression) {
+        // after a hyphen, "[:" either ends a range or starts a named class
+        long instructions = expression.contains("-[:") ? upperBound(expression) : instructions(expression);
+        return instructions
+                + TABLE * UNICODE_CLASS.matcher(expression).results().count();
+    }
+
+    /** Returns the size if every repetition applied to the whole expression. */
+    private static long upperBound(String expression) {
+        return REPETITION
+                .matcher(expression)
+                .results()
+                .mapToLong(each -> repetitions(each.group()))
+                .reduce(expression.length(), (size, count) -> Math.min(ENDLESS, size * count));
+    }
+
+    private static long instructions(String expression) {
+        Matcher transparent = TRANSPARENT.matcher(expression);
         Deque<Long> outside = new ArrayDeque<>();
         long before = 0;
         long last = 0;
         int end;
         for (int at = 0; at < expression.length(); at = end) {
+            if (transparent.region(at, expression.length()).lookingAt()) {
+                end = transparent.end();
+                continue;
+            }
             end = endOfPart(expression, at);
             switch (expression.charAt(at)) {
                 case '(' -> {
@@ -82,8 +111,10 @@ final class RegexProgramSize {
     private static int endOfClass(String expression, int open) {
         int at = expression.startsWith("^", open + 1) ? open + 2 : open + 1;
         at = expression.startsWith("]", at) ? at + 1 : at;
+        Matcher named = NAMED_CLASS.matcher(expression);
         while (at < expression.length() && expression.charAt(at) != ']') {
-            at += expression.charAt(at) == '\\' ? 2 : 1;
+            boolean isNamed = named.region(at, expression.length()).lookingAt();
+            at = isNamed ? named.end() : at + (expression.charAt(at) == '\\' ? 2 : 1);
         }
         return Math.min(at + 1, expression.length());
     }
