@@ -28,6 +28,7 @@ import java.util.Optional;
 import org.bouncycastle.asn1.DERBitString;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.jcajce.provider.asymmetric.util.EC5Util;
@@ -241,15 +242,24 @@ public final class Pem {
         if (Files.exists(file)) {
             SecretFile.rejectIfReadableByOthers(file);
         }
+        return firstPrivateKey(file);
+    }
+
+    /** Like {@link #privateKey}, for a file whose permissions are the user's choice. */
+    public static PrivateKey firstPrivateKey(Path file) {
+        // Searching all providers for the default name, ECDSA, would slow down each command.
+        var converter = new JcaPEMKeyConverter().setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC");
         try (var parser = new PEMParser(new StringReader(read(file)))) {
-            return switch (parser.readObject()) {
-                case PrivateKeyInfo key -> new JcaPEMKeyConverter().getPrivateKey(key);
-                case PEMKeyPair pair -> new JcaPEMKeyConverter().getPrivateKey(pair.getPrivateKeyInfo());
-                case null, default -> throw new PkiException(file, "contains no PEM-encoded private key");
-            };
-        } catch (IOException | IllegalArgumentException e) {
+            for (Object object = parser.readObject(); object != null; object = parser.readObject()) {
+                if ((object instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : object)
+                        instanceof PrivateKeyInfo key) {
+                    return converter.getPrivateKey(key);
+                }
+            }
+        } catch (IOException | IllegalArgumentException | IllegalStateException e) {
             throw new PkiException(file, "contains no usable private key", e);
         }
+        throw new PkiException(file, "contains no PEM-encoded private key");
     }
 
     private static @Nullable KeyPair keyPair(JcaPEMKeyConverter converter, Object object) throws IOException {
