@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
  * Decides whether packaged pods with cluster-wide permissions are restricted to trusted nodes, because a node can request the tokens of
  * its pods. The decision uses nothing that an untrusted node can write.
  *
- * @param isEnabled false in a cluster that K3s or an earlier release created, until an administrator sets {@link #ANNOTATION}
+ * @param isEnabled false in a cluster that was created without {@link #ANNOTATION}, as by K3s, until an administrator sets it
  * @param isServerPending true while a server that runs a kubelet has no Node with the control plane label
  * @param trusted the servers, and the nodes with {@link #LABEL}
  */

@@ -82,7 +82,7 @@ final class FlowControlReconciler implements AutoCloseable {
                 registry.update(path(type, wanted), WriteScope.OBJECT, now -> kept(now, wanted), WriteOptions.PLAIN);
             }
         }
-        // Defaults of an earlier release that this release does not have.
+        // Stored defaults that this release does not have.
         stored.values().stream()
                 .filter(each -> autoUpdate(each).equals("true"))
                 .forEach(each -> registry.delete(path(type, each), DeleteOptions.PLAIN, WriteOptions.PLAIN));

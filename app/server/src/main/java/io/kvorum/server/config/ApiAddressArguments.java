@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The API server's address arguments. In K3s and in earlier releases, {@code bind-address} leaves the API port open on all addresses, and
+ * The API server's address arguments. In K3s, {@code bind-address} leaves the API port open on all addresses, and
  * nodes and pods may depend on that. It therefore applies only if it names the node IP, which they connect to. Stateless.
  */
 public final class ApiAddressArguments {

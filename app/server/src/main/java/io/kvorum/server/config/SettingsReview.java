@@ -55,7 +55,7 @@ final class SettingsReview {
         }
     }
 
-    /** Returns the values that apply. A flag never stops a start here, because earlier releases ignored the flags that have a check. */
+    /** Returns the values that apply. A rejected value is reported as unsupported, and never stops a start here. */
     List<String> acceptedValues(Option<?> option, ValueCheck check, List<String> values) {
         var none = new ArgumentValues("--" + option.name(), Map.of());
         List<ValueCheck.Result> results =

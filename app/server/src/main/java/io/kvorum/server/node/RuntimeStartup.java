@@ -42,7 +42,7 @@ public final class RuntimeStartup {
                 Optional.ofNullable(flags.imageEndpoint()).flatMap(RuntimeEndpoints::socket));
     }
 
-    /** An invalid file must not stop a node, because earlier releases ignored it. */
+    /** An invalid file must not stop a node. */
     static CredentialProviders credentialProviders(RuntimeFlags flags) {
         try {
             return CredentialProviders.read(flags.credentialProviderConfig(), flags.credentialProviderBinDir());

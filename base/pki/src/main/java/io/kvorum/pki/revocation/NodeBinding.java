@@ -24,7 +24,7 @@ public record NodeBinding(String node, String generation) {
 
     private static final Pattern FORMAT = Pattern.compile("kvorum://node/([^/]+)/([^/]*)");
 
-    /** Returns the binding; empty for a certificate from K3s, an earlier release or a CertificateSigningRequest. */
+    /** Returns the binding; empty for a certificate without one, such as those from K3s or a CertificateSigningRequest. */
     public static Optional<NodeBinding> of(X509Certificate certificate) {
         try {
             return Stream.ofNullable(certificate.getSubjectAlternativeNames())

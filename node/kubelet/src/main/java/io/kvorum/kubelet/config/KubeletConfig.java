@@ -73,7 +73,7 @@ public record KubeletConfig(
                 .orElseGet(network.dnsResolvConf());
     }
 
-    /** Returns the files and directories of static pods. Earlier releases read only the default directory, so its pods keep running. */
+    /** Returns the files and directories of static pods. A configured path adds to the default directory, whose pods keep running. */
     public List<Path> staticPodPaths() {
         return limits.find(KubeletOptions.POD_MANIFEST_PATH)
                 .map(path -> path.isEmpty() ? List.<Path>of() : List.of(paths.staticPods(), Path.of(path)))

@@ -41,8 +41,8 @@ public record RuntimeEndpoints(Optional<Path> runtime, Optional<Path> images) {
     }
 
     /**
-     * Returns true if the node must keep the embedded containerd, because that has its images or containers. Earlier releases ignored the
-     * endpoint, so the external runtime may not work, and it would start a second copy of each pod.
+     * Returns true if the node must keep the embedded containerd, because that has its images or containers. The external runtime
+     * has not run this node's pods, so it may not work, and it would start a second copy of each pod.
      */
     boolean isPostponed(NodePaths paths) {
         if (external(paths).isEmpty()) {

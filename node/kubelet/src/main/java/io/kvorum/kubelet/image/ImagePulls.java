@@ -202,7 +202,7 @@ public final class ImagePulls {
         return new ImagePullResult.Underway();
     }
 
-    /** Any pod can give this bundled image any tag, so a tag that is present may still have an earlier release's script. */
+    /** Any pod can give this bundled image any tag, so a tag that is present may still have an outdated script. */
     private static boolean isUpgradeImage(String image) {
         return image.matches("(docker\\.io/)?rancher/k3s-upgrade:[^@]+");
     }

@@ -34,8 +34,8 @@ public record SeccompProfiles(Path directory, boolean byDefault) {
     }
 
     /**
-     * Returns the file of a Localhost profile and rejects an invalid path. The API server validates the path too, but static pods and
-     * pods from earlier releases did not go through that validation.
+     * Returns the file of a Localhost profile and rejects an invalid path. The API server validates the path too, but static pods
+     * bypass that validation, and stored pods are not validated again.
      */
     private Path file(String name) {
         Path file = directory.resolve(name).normalize();
