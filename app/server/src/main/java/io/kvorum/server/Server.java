@@ -32,7 +32,6 @@ import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.TaskRegistry;
-import io.kvorum.network.proxy.ServiceRuleRepair;
 import io.kvorum.network.standby.Standby;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
@@ -49,7 +48,6 @@ import io.kvorum.server.host.C2CompilerPriority;
 import io.kvorum.server.host.HostRecord;
 import io.kvorum.server.host.NodeInstance;
 import io.kvorum.server.host.ServerPorts;
-import io.kvorum.server.node.ControlPlaneAddresses;
 import io.kvorum.server.node.EffectiveArguments;
 import io.kvorum.server.node.KubeletStartup;
 import io.kvorum.server.packaged.PackagedComponents;
@@ -164,9 +162,6 @@ final class Server implements AutoCloseable {
             if (createsCluster()) {
                 LiveSiteCheck.rejectSecondCluster(
                         config.listener().virtualAddresses(), config.listener().port());
-            }
-            if (config.runsAgent()) {
-                ServiceRuleRepair.run(ControlPlaneAddresses.of(config));
             }
             if (config.roles().usesRemoteEtcd()) {
                 datastore = null;
@@ -302,7 +297,7 @@ final class Server implements AutoCloseable {
                 membership,
                 tunnels == null ? KubeletTunnels.none() : tunnels::listener,
                 secrets.seal(),
-                secrets::hasEarlierRelease);
+                () -> false);
         EventRecorder events = startEvents(certificates, api);
         var cluster = new ClusterApi(api, certificates.supervisor());
         ServerComponent snapshots = started(store.snapshots(token::password, cluster, plane.metrics()));
