@@ -22,6 +22,7 @@
     <module>base/catalogue-generator</module>
     <module>base/apimachinery</module>
     <module>base/pki</module>
+    <module>base/node-state</module>
     <module>base/http</module>
     <module>base/restic</module>
     <module>base/replication</module>
@@ -434,6 +435,11 @@
       <dependency>
         <groupId>io.kvorum</groupId>
         <artifactId>files</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kvorum</groupId>
+        <artifactId>node-state</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -3,8 +3,9 @@ package io.kvorum.server;
 import io.kvorum.certificates.revocation.NodeNames;
 import io.kvorum.membership.node.NodePassword;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.history.NodeHistory;
 import io.kvorum.pki.Identity;
-import io.kvorum.pki.LeafFiles;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.server.config.ServerConfig;
@@ -12,7 +13,6 @@ import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.RequestRejected;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
 /** Makes this server the holder of its node name, and issues its kubelet's certificate for that name. Used by the starting thread. */
 final class OwnNodeName {
     private static final Logger LOG = LoggerFactory.getLogger(OwnNodeName.class);
-    private static final Path PASSWORD = Path.of("/etc/rancher/node/password");
     private static final Duration CLAIM_RETRY = Duration.ofMillis(200);
     private static final Duration REGISTRATION_RETRY = Duration.ofSeconds(2);
 
@@ -43,9 +42,9 @@ final class OwnNodeName {
      *
      * @param stopCheck throws to end the wait
      */
-    void claim(Runnable stopCheck) throws InterruptedException {
+    void claim(NodeHistory history, Runnable stopCheck) throws InterruptedException {
         // The replica of a new server may be outdated.
-        boolean hasRun = Files.exists(new LeafFiles(agentDirectory, "client-kubelet").certificateFile());
+        boolean hasRun = !history.isNewServer() && history.identity().hasRunKubelet();
         for (int attempt = 1; ; attempt++) {
             try {
                 if (!hasRun || !names.isOfServer(name)) {
@@ -88,7 +87,7 @@ final class OwnNodeName {
     }
 
     private static String password() {
-        NodePassword.repair(PASSWORD, false); // A server can register a new password.
-        return NodePassword.ensure(PASSWORD);
+        NodePassword.repair(NodeFile.NODE_PASSWORD.path(), false); // A server can register a new password.
+        return NodePassword.ensure(NodeFile.NODE_PASSWORD.path());
     }
 }

@@ -5,8 +5,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.apiserver.ApiServer;
 import io.kvorum.apiserver.proxy.KubeletTunnels;
 import io.kvorum.certificates.Certificates;
-import io.kvorum.certificates.ServerNameRecords;
-import io.kvorum.certificates.StagedCaRotation;
 import io.kvorum.certificates.TokenRotation;
 import io.kvorum.certificates.revocation.NodeRevocations;
 import io.kvorum.client.Clients;
@@ -14,28 +12,20 @@ import io.kvorum.client.ObjectApi;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.controlplane.ControlPlane;
 import io.kvorum.controlplane.DataDirectoryLock;
-import io.kvorum.datastore.RestoreDirectories;
 import io.kvorum.datastore.SelectedDatastore;
-import io.kvorum.datastore.StorageVersion;
-import io.kvorum.datastore.StoreGuard;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.http.Endpoint;
-import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;
-import io.kvorum.http.Tls;
-import io.kvorum.http.Tls.ClientCertificates;
 import io.kvorum.kubelet.Kubelet;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.membership.UnreachableMembers;
-import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.standby.Standby;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
-import io.kvorum.pki.Trust;
 import io.kvorum.secretsencryption.SecretsEncryption;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.failover.OutageReporter;
@@ -46,8 +36,6 @@ import io.kvorum.server.health.NodeChecks;
 import io.kvorum.server.health.ServerContext;
 import io.kvorum.server.host.C2CompilerPriority;
 import io.kvorum.server.host.HostRecord;
-import io.kvorum.server.host.NodeInstance;
-import io.kvorum.server.host.ServerPorts;
 import io.kvorum.server.node.EffectiveArguments;
 import io.kvorum.server.node.KubeletStartup;
 import io.kvorum.server.packaged.PackagedComponents;
@@ -56,13 +44,12 @@ import io.kvorum.server.site.NodeRollouts;
 import io.kvorum.server.site.SiteStartup;
 import io.kvorum.server.store.EmbeddedEtcd;
 import io.kvorum.server.store.ExternalDatastore;
-import io.kvorum.server.store.LiveSiteCheck;
 import io.kvorum.server.store.RemoteEtcd;
+import io.kvorum.server.store.ServerDirectory;
 import io.kvorum.server.store.ServerFiles;
 import io.kvorum.server.store.ServerStore;
 import io.kvorum.server.store.StartAttempt;
 import io.kvorum.site.node.Installation;
-import io.kvorum.snapshots.UpgradeSnapshot;
 import io.kvorum.store.LeaderRole;
 import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.NodeTunnels;
@@ -86,37 +73,24 @@ import org.slf4j.LoggerFactory;
  * {@link ServerProcess} creates another one to restart. Started and closed by one thread.
  */
 final class Server implements AutoCloseable {
-    static final Duration STORE_CHECK = Duration.ofSeconds(1);
-
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
-    private static final Duration BOOTSTRAP_LIMIT = Duration.ofMinutes(1);
-    private static final Duration KUBELET_LIMIT = Duration.ofMinutes(2);
-    /** Time for in-flight requests to finish when the server stops. */
-    private static final Duration DRAIN = Duration.ofSeconds(5);
 
     private final ServerConfig config;
     private final TaskRegistry taskRegistry;
-    private final Runnable stopCheck;
     private final NodeContext context;
-    private final HostRecord host;
     private final InstantSource clock = InstantSource.system();
     private final long startNanos = System.nanoTime();
     private final ShutdownStack parts = new ShutdownStack();
-    /** Closed when the real listener needs the port. */
-    private final ShutdownStack temporaryListener = new ShutdownStack();
+    private final TrafficHandover handover = new TrafficHandover();
+    private final ApiPort apiPort;
 
-    private final StorageVersion storageVersion;
-    private final RestoreDirectories directories;
-    private final StoreGuard guard;
-    private final boolean isUpgrade;
-    /** Null for embedded etcd. */
-    private final @Nullable SelectedDatastore datastore;
-
+    private final ServerDirectory directory;
     private final ServerStore store;
+    private final StartupWaits waits;
+    private final HostConfirmation confirmation;
     private final NodeMonitor monitor;
     private final BootCheck boot;
     private volatile @Nullable VirtualIps virtualIps;
-    private final TrafficHandover handover = new TrafficHandover();
 
     /**
      * Locks and checks the data directory, and selects the datastore. If it throws, nothing is left open.
@@ -131,12 +105,8 @@ final class Server implements AutoCloseable {
             @Nullable HttpsServer portHolder) {
         this.config = config;
         this.taskRegistry = taskRegistry;
-        this.stopCheck = attempt.stopCheck();
         this.context = context;
-        this.host = new HostRecord(config.dataDir(), config.node().address());
-        if (portHolder != null) {
-            temporaryListener.started("temporary listener", () -> portHolder.stop(Duration.ZERO));
-        }
+        this.apiPort = new ApiPort(config, portHolder, parts, handover);
         try {
             C2CompilerPriority.giveWay();
             monitor = parts.started("node checks", NodeChecks.ofServer(config));
@@ -146,39 +116,29 @@ final class Server implements AutoCloseable {
                 boot.addTo(monitor);
                 monitor.watch(parts.started("crash check", CrashCheck.ofNode(config.dataDir()))::problems);
             }
-            storageVersion = new StorageVersion(config.serverDirectory());
-            storageVersion.rejectNewer();
-            directories = new RestoreDirectories(config.serverDirectory(), config.agentDirectory());
-            directories.finish(clock.instant());
-            StagedCaRotation.takeOver(config.serverDirectory(), config.agentDirectory(), clock.instant());
-            guard = config.storeGuard(clock);
-            guard.rejectK3sEtcd();
-            guard.checkSqlite();
-            isUpgrade = !storageVersion.isOfThisRelease() && SelectedDatastore.hasLocalData(config.datastoreSettings());
-            if (portHolder == null) {
-                ServerPorts.rejectTaken(config.listener());
-            }
-
-            if (createsCluster()) {
-                LiveSiteCheck.rejectSecondCluster(
-                        config.listener().virtualAddresses(), config.listener().port());
-            }
-            if (config.roles().usesRemoteEtcd()) {
-                datastore = null;
-                store = new RemoteEtcd(config, parts, clock);
-            } else {
-                datastore = SelectedDatastore.of(config.datastoreSettings()).orElse(null);
-                store = datastore == null
-                        ? new EmbeddedEtcd(config, guard, parts, clock, attempt, host)
-                                .holdingVersionWhile(() -> context.installation()
-                                        .filter(Installation::isOnTrial)
-                                        .isPresent())
-                        : new ExternalDatastore(config, datastore, guard, parts, clock);
-            }
+            directory = new ServerDirectory(config, portHolder != null, clock);
+            var host = new HostRecord(config.dataDir(), config.node().address());
+            confirmation = new HostConfirmation(
+                    host, config.node().name(), directory.hasRemoteDatastore(), parts, context.restart());
+            store = createStore(attempt, host);
+            waits = new StartupWaits(store, attempt.stopCheck());
         } catch (RuntimeException e) {
             close();
             throw e;
         }
+    }
+
+    private ServerStore createStore(StartAttempt attempt, HostRecord host) {
+        if (config.roles().usesRemoteEtcd()) {
+            return new RemoteEtcd(config, parts, clock);
+        }
+        @Nullable SelectedDatastore datastore = directory.datastore();
+        if (datastore != null) {
+            return new ExternalDatastore(config, datastore, directory.guard(), parts, clock);
+        }
+        return new EmbeddedEtcd(config, directory.guard(), parts, clock, attempt, host)
+                .holdingVersionWhile(() ->
+                        context.installation().filter(Installation::isOnTrial).isPresent());
     }
 
     /**
@@ -193,7 +153,7 @@ final class Server implements AutoCloseable {
             Standby.endOfServer(
                     NodePaths.under(config.dataDir()).run(), config.listener().port());
         }
-        if (needsNetworkForStore()) {
+        if (directory.needsNetwork()) {
             awaitAddress.run();
         }
         ServerFiles files = store.prepare();
@@ -206,9 +166,9 @@ final class Server implements AutoCloseable {
                             files,
                             membership,
                             rollouts(),
-                            (keys, endpoint) -> listen(files.certificates(), keys, endpoint));
+                            (keys, endpoint) -> apiPort.listen(store, files.certificates(), keys, endpoint));
             awaitAddress.run();
-            confirmHost();
+            confirmation.awaitMember(store);
         } else {
             var plane = new ControlPlane(config.controlPlane(), files.certificates(), parts, taskRegistry, clock);
             ClusterMembership membership = openStore(files);
@@ -216,7 +176,7 @@ final class Server implements AutoCloseable {
             logProgress("the API server is listening");
             EffectiveArguments.logControlPlane(config);
             awaitAddress.run();
-            confirmHost();
+            confirmation.awaitMember(store);
             startApiClients(plane, files.certificates(), serving, node);
         }
         // Closed first, so that leadership moves before the other components stop.
@@ -229,58 +189,10 @@ final class Server implements AutoCloseable {
         return new NodeRollouts(context, config.node().name(), config.dataDir(), monitor, parts);
     }
 
-    private boolean createsCluster() {
-        return !guard.hasServed()
-                && !config.cluster().joins()
-                && config.datastoreSettings().flags().endpoint().isEmpty()
-                && !SelectedDatastore.hasLocalData(config.datastoreSettings());
-    }
-
-    private boolean needsNetworkForStore() {
-        return hasRemoteDatastore() || !SelectedDatastore.hasLocalData(config.datastoreSettings());
-    }
-
-    private boolean hasRemoteDatastore() {
-        return config.roles().usesRemoteEtcd() || (datastore != null && datastore.isShared());
-    }
-
-    /** Without a local datastore, only the Node has an identity, which {@link NodeInstance} confirms. */
-    private void confirmHost() throws InterruptedException {
-        if (!hasRemoteDatastore()) {
-            store.awaitConfirmation();
-            host.save();
-        }
-    }
-
-    private Consumer<Node> confirmNode(ServerCertificates certificates, Serving serving) throws InterruptedException {
-        if (!hasRemoteDatastore()) {
-            return _ -> {};
-        }
-        host.rejectKnownCopy(config.node().name());
-        KubernetesClient client = parts.started(
-                "node instance's client",
-                client("k3s-supervisor", serving.api(), certificates.live(certificates.supervisor())));
-        NodeInstance instance = parts.started(
-                "node instance", new NodeInstance(host, config.node().name(), client, context.restart()));
-        instance.confirm(this::rejectStopped);
-        return instance::nodeChanged;
-    }
-
     private ClusterMembership openStore(ServerFiles files) throws InterruptedException {
         ClusterMembership membership = store.open(files);
         logProgress("opened the datastore");
-        guard.recordServed(datastore);
-        directories.allowReset();
-        config.deferredFlags().save();
-        if (!isUpgrade
-                || UpgradeSnapshot.save(
-                        config.snapshots(),
-                        config.node().name(),
-                        files.token().password(),
-                        store::content,
-                        clock.instant())) {
-            storageVersion.write();
-        }
+        directory.recordOpened(files, store);
         return membership;
     }
 
@@ -289,26 +201,16 @@ final class Server implements AutoCloseable {
             throws InterruptedException {
         ServerCertificates certificates = files.certificates();
         started(membership);
-        var token = new TokenRotation(config.serverDirectory(), store.store(), membership::otherServers, files.token());
-        SecretsEncryption secrets = startSecretsEncryption(files, token, membership);
+        var credentials = new CredentialsStartup(config, store.store(), files, membership, clock);
+        TokenRotation token = credentials.token();
+        SecretsEncryption secrets = started(credentials.secretsEncryption());
         @Nullable NodeTunnels tunnels = config.cluster().isTunnelled() ? new NodeTunnels(new SecureRandom()) : null;
         ApiServer api = plane.startApi(
-                store.store(),
-                membership,
-                tunnels == null ? KubeletTunnels.none() : tunnels::listener,
-                secrets.seal(),
-                () -> false);
+                store.store(), membership, tunnels == null ? KubeletTunnels.none() : tunnels::listener, secrets.seal());
         EventRecorder events = startEvents(certificates, api);
         var cluster = new ClusterApi(api, certificates.supervisor());
         ServerComponent snapshots = started(store.snapshots(token::password, cluster, plane.metrics()));
-        Certificates certificateManager = started(new Certificates(
-                config.certificates(),
-                new Certificates.Environment(
-                        certificates, store.store(), nameRecords(files, cluster, membership), plane.metrics(), clock),
-                files.names(),
-                token,
-                new NodeWarnings(events, config.node().name())
-                        .certificateListener(() -> writeKubeconfig(certificates), clock)));
+        Certificates certificateManager = started(credentials.certificateManager(cluster, events, plane.metrics()));
         BackupStartup.Components backups = new BackupStartup(config, certificates, store, clock)
                 .create(api, membership, snapshots, token::password, plane.metrics());
         var volumes = new VolumeService(
@@ -331,7 +233,7 @@ final class Server implements AutoCloseable {
                         plane.metrics(),
                         taskRegistry,
                         clock),
-                datastore,
+                directory.datastore(),
                 status -> {
                     volumes.use(status);
                     return List.of(
@@ -339,15 +241,7 @@ final class Server implements AutoCloseable {
                             backups.backups().summaries(status::status));
                 });
         health.forEach(this::started);
-        ReloadableKeyManager identity = certificates.live(certificates.supervisor());
-        NodeRevocations revocations = started(new NodeRevocations(
-                store.store(),
-                membership,
-                cluster,
-                api.revokedNodes(),
-                api::secretsReadableBy,
-                volumes,
-                () -> Trust.forServers(certificates.serverAuthorities(), identity)));
+        NodeRevocations revocations = started(credentials.revocations(cluster, api, volumes));
         List<ServerComponent> routed =
                 new ArrayList<>(List.of(membership, secrets, snapshots, certificateManager, revocations, volumes));
         routed.addAll(health);
@@ -355,33 +249,11 @@ final class Server implements AutoCloseable {
         NodeChecks.addMemoryCheck(monitor, api::checkMemory);
         Supervisor supervisor = new SupervisorFactory(config, certificates, clock)
                 .of(token::password, api, certificateManager, revocations.names(), tunnels, routed);
-        new AddonStartup(config, certificates, parts, clock).serveMetrics(api);
-        ListenerDelay.await(api, store, this::rejectStopped);
-        HttpsServer https = listen(
-                certificates, certificateManager.servingKeys(), revocations.guard(supervisor.auditedBy(api::audited)));
-        revocations.enforceOn(https);
-        handover.add(api, () -> store.store().leaderlessSince().isEmpty() && plane.withdrawEndpoint());
-        plane.exportMetricsOf(https);
-        if (tunnels != null) {
-            parts.started("node tunnels", tunnels);
-        }
-        writeKubeconfig(certificates);
-        certificateManager.start();
-        membership.start();
+        var serving = new Serving(
+                api, events, membership, snapshots, certificateManager, revocations, backups, volumes, site);
+        openApiPort(plane, certificates, serving, supervisor, tunnels);
         health.forEach(ServerComponent::start);
-        return new Serving(api, events, membership, snapshots, certificateManager, revocations, backups, volumes, site);
-    }
-
-    private SecretsEncryption startSecretsEncryption(
-            ServerFiles files, TokenRotation token, ClusterMembership membership) {
-        return started(SecretsEncryption.start(
-                files.secretsKeys(),
-                store.store(),
-                token::password,
-                membership::fullServers,
-                files.member().id().toString(),
-                config.node().name(),
-                clock));
+        return serving;
     }
 
     private EventRecorder startEvents(ServerCertificates certificates, ApiServer api) {
@@ -393,39 +265,28 @@ final class Server implements AutoCloseable {
                         new ObjectApi(client), "k3s-supervisor", config.node().name(), clock));
     }
 
-    private ServerNameRecords nameRecords(ServerFiles files, ClusterApi cluster, ClusterMembership membership) {
-        return new ServerNameRecords(
-                store.store(),
-                cluster,
-                files.member().id().toString(),
-                () -> membership.servers().stream()
-                        .map(server -> server.id().toString())
-                        .toList());
-    }
-
-    private HttpsServer listen(ServerCertificates certificates, ReloadableKeyManager keys, Endpoint endpoint) {
-        temporaryListener.close();
-        var server = new HttpsServer(
-                HttpConfig.listeningOn(ServerPorts.listen(config.listener())),
-                new Tls(
-                        keys,
-                        Trust.in(certificates.clientAuthorities()),
-                        ClientCertificates.WANTED,
-                        config.controlPlane().apiTls()),
-                endpoint);
-        server.start();
-        handover.add(server);
-        store.onMemberStop(server::rejectNew);
-        parts.started("HTTPS listener", () -> server.stop(DRAIN));
-        return server;
-    }
-
-    private void writeKubeconfig(ServerCertificates certificates) {
-        AdminKubeconfigFile.write(
-                config.kubeconfig(),
-                certificates.serverCaPem(),
-                certificates.admin(),
-                config.listener().url());
+    private void openApiPort(
+            ControlPlane plane,
+            ServerCertificates certificates,
+            Serving serving,
+            Supervisor supervisor,
+            @Nullable NodeTunnels tunnels)
+            throws InterruptedException {
+        ApiServer api = serving.api();
+        new AddonStartup(config, certificates, parts, clock).serveMetrics(api);
+        ListenerDelay.await(api, store, waits::rejectStopped);
+        Endpoint endpoint = serving.revocations().guard(supervisor.auditedBy(api::audited));
+        HttpsServer https =
+                apiPort.listen(store, certificates, serving.certificateManager().servingKeys(), endpoint);
+        serving.revocations().enforceOn(https);
+        handover.add(api, () -> store.store().leaderlessSince().isEmpty() && plane.withdrawEndpoint());
+        plane.exportMetricsOf(https);
+        if (tunnels != null) {
+            parts.started("node tunnels", tunnels);
+        }
+        CredentialsStartup.writeKubeconfig(config, certificates);
+        serving.certificateManager().start();
+        serving.membership().start();
     }
 
     /** Starts the components that use the API: the kubelet, the leader's tasks and the add-ons. */
@@ -436,12 +297,12 @@ final class Server implements AutoCloseable {
         config.failOver().hostSilence().ifPresent(limit -> reportOutages(certificates, serving, limit));
         var name = new OwnNodeName(config, serving.revocations().names(), certificates);
         @Nullable Kubelet kubelet = startVirtualIpsAndKubelet(node, name, certificates, serving);
-        awaitBootstrap(serving.api());
-        plane.startLeaderTasks(serving.api(), store.store(), serving.names()::reserved, leaderWork(serving));
-        if (config.roles()
-                .leaderRoles()
-                .contains(LeaderRole.CONTROLLERS)) { // A first server without them gets no pod CIDR.
-            awaitRunningPods(kubelet);
+        waits.awaitBootstrap(serving.api());
+        plane.startLeaderTasks(
+                serving.api(), store.store(), serving.certificateManager()::reserved, leaderWork(serving));
+        // A first server without the controllers gets no pod CIDR.
+        if (config.roles().leaderRoles().contains(LeaderRole.CONTROLLERS)) {
+            waits.awaitRunningPods(kubelet);
         }
         if (node != null) {
             parts.started("node password", name.registerPassword());
@@ -475,8 +336,8 @@ final class Server implements AutoCloseable {
         }
         @Nullable Kubelet kubelet = null;
         if (node != null) {
-            Consumer<Node> instance = confirmNode(certificates, serving);
-            name.claim(this::rejectStopped);
+            Consumer<Node> instance = confirmation.awaitNode(certificates, serving.api(), waits::rejectStopped);
+            name.claim(directory.history(), waits::rejectStopped);
             kubelet = node.startKubelet(certificates, serving, certificates.live(name.kubeletIdentity()));
             handover.add(kubelet);
             kubelet.onOwnNode(instance);
@@ -489,19 +350,6 @@ final class Server implements AutoCloseable {
         return kubelet;
     }
 
-    /**
-     * Waits for the bootstrap objects without a timeout: if the other servers are down or the disk is full, this server must keep
-     * running for the repair.
-     */
-    private void awaitBootstrap(ApiServer api) throws InterruptedException {
-        if (!whileStoreServes(BOOTSTRAP_LIMIT, api::awaitBootstrap)) {
-            LOG.atWarn().log("waiting for the datastore to accept writes; see earlier messages for the reason");
-            while (!api.awaitBootstrap(STORE_CHECK)) {
-                rejectStopped();
-            }
-        }
-    }
-
     private ControlPlane.LeaderWork leaderWork(Serving serving) {
         Consumer<String> warning =
                 new NodeWarnings(serving.events(), config.node().name()).withReason(UnreachableMembers.REASON);
@@ -512,51 +360,12 @@ final class Server implements AutoCloseable {
                 new PackagedComponents(config, clock)::lead);
     }
 
-    /**
-     * Waits until the node is ready to run pods. Returns early if a datastore migration is pending, because other servers cannot join
-     * before the migration.
-     */
-    private void awaitRunningPods(@Nullable Kubelet kubelet) throws InterruptedException {
-        if (kubelet != null
-                && !whileStoreServes(
-                        KUBELET_LIMIT, limit -> store.isMigrationPending() || kubelet.awaitRunningPods(limit))) {
-            LOG.atWarn().addKeyValue("waited", KUBELET_LIMIT).log("the kubelet is not ready to run pods yet");
-        }
-    }
-
     private <T extends ServerComponent> T started(T part) {
         return parts.started(part.name(), part);
     }
 
     static KubernetesClient client(String program, ApiServer api, ReloadableKeyManager keys) {
         return Clients.inProcess(program, api, () -> keys.identity().chain());
-    }
-
-    private interface Waiting {
-        boolean isOver(Duration limit) throws InterruptedException;
-    }
-
-    /**
-     * Waits, and checks meanwhile that the datastore is still running. This check detects that the server was removed from the cluster
-     * while it was down.
-     *
-     * @return false on timeout
-     * @throws OperatorError if the datastore has stopped or a stop is requested
-     */
-    private boolean whileStoreServes(Duration limit, Waiting waiting) throws InterruptedException {
-        long end = System.nanoTime() + limit.toNanos();
-        while (!waiting.isOver(STORE_CHECK)) {
-            rejectStopped();
-            if (System.nanoTime() > end) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private void rejectStopped() {
-        store.rejectStopped();
-        stopCheck.run();
     }
 
     private void logProgress(String what) {
@@ -585,7 +394,7 @@ final class Server implements AutoCloseable {
         // Components wait for their threads to exit, which an interrupt would prevent.
         boolean wasInterrupted = Thread.interrupted();
         handover.run();
-        temporaryListener.close();
+        apiPort.release();
         stopComponents();
         if (wasInterrupted) {
             Thread.currentThread().interrupt();

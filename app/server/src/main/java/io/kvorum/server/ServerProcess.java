@@ -53,7 +53,7 @@ public final class ServerProcess implements RunningNode {
      */
     @Override
     public void awaitStop(CountDownLatch stopRequest) throws InterruptedException {
-        while (!stopRequest.await(Server.STORE_CHECK.toMillis(), TimeUnit.MILLISECONDS)) {
+        while (!stopRequest.await(StartupWaits.STORE_CHECK.toMillis(), TimeUnit.MILLISECONDS)) {
             ServerStore store = running.element().store();
             try {
                 store.rejectStopped();

@@ -1,12 +1,12 @@
 package io.kvorum.server;
 
 import io.kvorum.apiserver.ApiServer;
+import io.kvorum.certificates.Certificates;
 import io.kvorum.certificates.revocation.NodeRevocations;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.server.site.SiteStartup;
 import io.kvorum.supervisor.ServerComponent;
-import io.kvorum.supervisor.ServingNames;
 import io.kvorum.volumes.VolumeService;
 
 /** The components that serve requests on the API port. */
@@ -15,7 +15,7 @@ record Serving(
         EventRecorder events,
         ClusterMembership membership,
         ServerComponent snapshots,
-        ServingNames names,
+        Certificates certificateManager,
         NodeRevocations revocations,
         BackupStartup.Components backups,
         VolumeService volumes,

@@ -2,6 +2,7 @@ package io.kvorum.datastore;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.sql.endpoint.Datastore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +19,7 @@ import java.nio.file.Path;
  */
 public record DatastoreMarkerFile(Path serverDirectory) {
     private Path file() {
-        return serverDirectory.resolve("db/server/datastore");
+        return NodeFile.DATASTORE_MARKER.inServer(serverDirectory);
     }
 
     /** Records the datastore, unless it is K3s's default {@code state.db}. */
@@ -40,11 +41,11 @@ public record DatastoreMarkerFile(Path serverDirectory) {
 
     /** @throws OperatorError if the data directory shows that the server belonged to a cluster, so the empty datastore is the wrong one */
     public void rejectEmpty(SelectedDatastore datastore) {
-        Path tls = serverDirectory.resolve("tls");
+        Path tls = NodeFile.TLS.inServer(serverDirectory);
         // Kvorum creates db/server before the CAs.
         boolean ranK3s = datastore.isShared()
-                && Files.exists(tls.resolve("server-ca.crt"))
-                && !Files.exists(serverDirectory.resolve("db/server"));
+                && Files.exists(NodeFile.SERVER_CA.inServer(serverDirectory))
+                && !Files.exists(NodeFile.SERVER_STATE.inServer(serverDirectory));
         if (Files.exists(file()) || ranK3s) {
             throw new OperatorError(
                     ("%s holds no cluster, but this server belongs to one. Check the host, database and schema in"

@@ -4,7 +4,7 @@ import io.kvorum.externaletcd.ExternalEtcd;
 import io.kvorum.externaletcd.ExternalEtcdConfig;
 import io.kvorum.membership.KnownServersFile;
 import io.kvorum.membership.StoreOrigin;
-import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.sql.SqlSettings;
 import io.kvorum.sql.SqlStore;
 import io.kvorum.sql.endpoint.Datastore;
@@ -55,7 +55,6 @@ public record SelectedDatastore(
         Path server = config.serverDirectory();
         boolean isNamed = !config.flags().endpoint().isEmpty();
         if (hasEtcd(server)) {
-            rejectSecondCluster(server);
             if (isNamed) {
                 LOG.atWarn()
                         .addKeyValue("folder", StoreOrigin.storeDirectory(server))
@@ -85,34 +84,12 @@ public record SelectedDatastore(
             return false;
         }
         Optional<Path> own = presentFile(config)
-                .filter(_ -> Files.exists(config.serverDirectory().resolve("db/server/cluster-id")));
+                .filter(_ -> Files.exists(NodeFile.SERVER_CLUSTER_ID.inServer(config.serverDirectory())));
         own.ifPresent(file -> LOG.atWarn()
                 .addKeyValue("file", file)
                 .log("ignoring --server because this server has its own cluster in SQLite; to join another cluster, "
                         + "delete the file"));
         return own.isEmpty();
-    }
-
-    /**
-     * Rejects a data directory that holds a second cluster. Kvorum's first release ignores SQLite, and creates an empty etcd when it is
-     * started on the data of a later release.
-     */
-    private static void rejectSecondCluster(Path server) {
-        Path file = Datastore.defaultIn(server).file();
-        if (Files.exists(file)
-                && Files.exists(server.resolve("db/server/cluster-id"))
-                && !DatastoreMigration.isFileDue(server)) {
-            throw new OperatorError(
-                    ("this server has two clusters, one in %s and one in %s, as after running an older release."
-                                    + " Move the one that you do not want out of that directory")
-                            .formatted(file, StoreOrigin.storeDirectory(server)));
-        }
-    }
-
-    /** True if the cluster's data is on this host, in embedded etcd or SQLite. */
-    public static boolean hasLocalData(DatastoreSettings config) {
-        return StoreOrigin.hasLog(config.serverDirectory())
-                || (presentFile(config).isPresent() && !joins(config));
     }
 
     private static boolean hasEtcd(Path server) {
@@ -140,7 +117,7 @@ public record SelectedDatastore(
     }
 
     /** Returns the SQLite file that the server would open, create or migrate; empty if it would use none. */
-    static Optional<Path> expectedFile(DatastoreSettings config) {
+    public static Optional<Path> expectedFile(DatastoreSettings config) {
         Path server = config.serverDirectory();
         if (hasEtcd(server) || joins(config)) {
             return Optional.empty();

@@ -1,8 +1,9 @@
 package io.kvorum.datastore;
 
-import io.kvorum.files.AtomicFile;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Version;
+import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.NodeRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -11,8 +12,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code db/version}: the format of the data directory, and the release that last started on it. Releases of formats 1 and 2
@@ -21,7 +20,6 @@ import org.slf4j.LoggerFactory;
  * @param serverDirectory {@code <data-dir>/server}
  */
 public record StorageVersion(Path serverDirectory) {
-    private static final Logger LOG = LoggerFactory.getLogger(StorageVersion.class);
     private static final int SUPPORTED = 3;
     private static final Pattern LINE = Pattern.compile("(\\d{1,9}) (.*)");
 
@@ -48,14 +46,9 @@ public record StorageVersion(Path serverDirectory) {
         return read().equals(ownLine());
     }
 
-    /** Writes the version file. A full disk must not keep the server from starting; the next start writes the file again. */
     public void write() {
-        try {
-            if (!isOfThisRelease()) {
-                AtomicFile.write(file(), ownLine() + "\n", "rw-------");
-            }
-        } catch (UncheckedIOException e) {
-            LOG.atWarn().addKeyValue("file", file()).setCause(e).log("failed to record the storage version");
+        if (!isOfThisRelease()) {
+            NodeRecord.inServer(serverDirectory, NodeFile.STORAGE_VERSION).write(ownLine() + "\n");
         }
     }
 
@@ -78,6 +71,6 @@ public record StorageVersion(Path serverDirectory) {
     }
 
     private Path file() {
-        return serverDirectory.resolve("db/version");
+        return NodeFile.STORAGE_VERSION.inServer(serverDirectory);
     }
 }

@@ -3,10 +3,13 @@ package io.kvorum.datastore;
 import io.kvorum.certificates.ServerCaStore;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
-import io.kvorum.files.FileDamage;
 import io.kvorum.membership.KnownServersFile;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.NodeRecord;
+import io.kvorum.nodestate.history.NodeHistory;
+import io.kvorum.nodestate.migration.UnmarkedServer;
 import io.kvorum.sql.dialect.SqliteInspection;
 import io.kvorum.sql.table.SeenChange;
 import java.io.IOException;
@@ -24,14 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a server from taking a lost datastore for a first start. Used under the data directory's lock.
  *
- * <pre>
- *  server/served              the kind of datastore that this server last served
- *  server/new-cluster         the operator's permission to replace a lost datastore with an empty one
- *  server/accept-older-data   the permission to start from a SQLite file that lacks the latest changes
- *  server/known-damage        present while a SQLite file has damage that predates an upgrade
- * </pre>
- *
- * The two permissions are deleted once a datastore is open, so they outlast a power loss but do not apply to a later loss.
+ * <p>The permissions {@link NodeFile#NEW_CLUSTER} and {@link NodeFile#ACCEPT_OLDER_DATA} are deleted once a datastore is open, so they
+ * outlast a power loss but do not apply to a later loss.
  */
 public final class StoreGuard {
     private static final Logger LOG = LoggerFactory.getLogger(StoreGuard.class);
@@ -44,10 +41,10 @@ public final class StoreGuard {
     private final DatastoreSettings config;
     private final InstantSource clock;
     private final Path server;
-    private final Path servedFile;
-    private final Path newClusterFile;
-    private final Path olderDataFile;
-    private final Path damageFile;
+    private final NodeRecord servedFile;
+    private final NodeRecord newClusterFile;
+    private final NodeRecord olderDataFile;
+    private final NodeRecord damageFile;
     private final DatastoreMarkerFile endpointMarker;
     private final RecoveryAdvice advice;
 
@@ -55,30 +52,12 @@ public final class StoreGuard {
         this.config = config;
         this.clock = clock;
         this.server = config.serverDirectory();
-        this.servedFile = config.serverDirectory().resolve("served");
-        this.newClusterFile = config.serverDirectory().resolve("new-cluster");
-        this.olderDataFile = config.serverDirectory().resolve("accept-older-data");
-        this.damageFile = config.serverDirectory().resolve("known-damage");
+        this.servedFile = NodeRecord.inServer(server, NodeFile.SERVED);
+        this.newClusterFile = NodeRecord.inServer(server, NodeFile.NEW_CLUSTER);
+        this.olderDataFile = NodeRecord.inServer(server, NodeFile.ACCEPT_OLDER_DATA);
+        this.damageFile = NodeRecord.inServer(server, NodeFile.KNOWN_DAMAGE);
         this.endpointMarker = new DatastoreMarkerFile(server);
-        this.advice = new RecoveryAdvice(config, snapshotDirectory, newClusterFile);
-    }
-
-    /** Returns true if this server has served a cluster, and the operator has not deleted the marker file of its datastore. */
-    public boolean hasServed() {
-        if (hasServedEtcd() || endpointMarker.exists()) {
-            return true;
-        }
-        return switch (text(servedFile)) {
-            case ETCD -> false;
-            case ENDPOINT -> !Files.exists(server.resolve("db/server"));
-            // K3s and earlier releases leave only this certificate. Unlike the CAs, it is issued after the datastore
-            // has opened.
-            default -> Files.exists(servedFile) || Files.exists(server.resolve("tls/serving-kube-apiserver.crt"));
-        };
-    }
-
-    private boolean hasServedEtcd() {
-        return Files.exists(KnownServersFile.in(server)) || StoreOrigin.hasVoted(server);
+        this.advice = new RecoveryAdvice(config, snapshotDirectory, newClusterFile.file());
     }
 
     /** @throws OperatorError if the data directory has the files of K3s's embedded etcd, which must not pass for damaged ones */
@@ -93,7 +72,7 @@ public final class StoreGuard {
     }
 
     public boolean isNewClusterAllowed() {
-        return Files.exists(newClusterFile);
+        return newClusterFile.exists();
     }
 
     /**
@@ -101,12 +80,15 @@ public final class StoreGuard {
      *
      * @throws OperatorError if the cluster's data is lost
      */
-    public void checkSqlite() {
+    public void checkSqlite(NodeHistory history) {
         Path file = SelectedDatastore.expectedFile(config).orElse(null);
-        if (file == null || !(hasServed() || isNewClusterAllowed())) {
+        if (file == null || !(history.hasServed() || isNewClusterAllowed())) {
             return;
         }
-        Optional<String> problem = problem(file);
+        Optional<String> problem =
+                history instanceof NodeHistory.DataLost lost && lost.datastore() == NodeHistory.Datastore.ETCD
+                        ? Optional.of(missingData(lost))
+                        : problem(file);
         if (problem.isEmpty()) {
             return;
         }
@@ -119,20 +101,17 @@ public final class StoreGuard {
 
     /** Handles an open datastore without a cluster, in case {@link #checkSqlite} could not read the file. */
     public void rejectEmptySqlite(SelectedDatastore datastore) {
-        if (datastore.file() != null && text(servedFile).equals(SQLITE) && !isNewClusterAllowed()) {
+        if (datastore.file() != null && servedFile.read().orElse("").strip().equals(SQLITE) && !isNewClusterAllowed()) {
             throw refusal(datastore.file() + " holds no cluster");
         }
     }
 
     private Optional<String> problem(Path file) {
-        if (Files.notExists(file) && hasServedEtcd()) {
-            return Optional.of(missingData());
-        }
         return switch (SqliteInspection.of(file, isNewClusterAllowed() ? Long.MAX_VALUE : MAX_SCANNED_BYTES)) {
             case SqliteInspection.Lost lost -> Optional.of(lost.problem());
             case SqliteInspection.Intact intact -> {
                 if (file.toFile().length() <= MAX_SCANNED_BYTES) {
-                    AtomicFile.delete(damageFile);
+                    damageFile.delete();
                 }
                 yield lostChanges(file, intact);
             }
@@ -147,15 +126,15 @@ public final class StoreGuard {
         };
     }
 
-    /** An upgrade must not stop a server over damage that the earlier release ran with, and neither must the restarts after it. */
+    /** An upgrade must not stop a server over damage that it already ran with, and neither must the restarts after it. */
     private Optional<String> acceptIfUpgraded(Path file, SqliteInspection.Inconsistent found) {
-        boolean isUpgrade = Files.notExists(servedFile) || !new StorageVersion(server).isOfThisRelease();
-        if (isNewClusterAllowed() || !(isUpgrade || Files.exists(damageFile))) {
+        boolean isUpgrade = UnmarkedServer.isUnmarked(server) || !new StorageVersion(server).isOfThisRelease();
+        if (isNewClusterAllowed() || !(isUpgrade || damageFile.exists())) {
             return Optional.of(found.problem());
         }
         Optional<String> lost = lostChanges(file, found.content());
         if (lost.isEmpty()) {
-            writeIfPossible(damageFile, "");
+            damageFile.write("");
             LOG.atError()
                     .addKeyValue("reason", found.problem())
                     .log("starting with a damaged but readable database; save a snapshot and restore it");
@@ -166,23 +145,26 @@ public final class StoreGuard {
     /** Detects a damaged WAL by its effect, because SQLite silently ignores everything from the first invalid frame on. */
     private Optional<String> lostChanges(Path file, SqliteInspection.Intact found) {
         long seen = recordedRevision();
-        if (found.revision() >= seen || Files.exists(olderDataFile)) {
+        if (found.revision() >= seen || olderDataFile.exists()) {
             return Optional.empty();
         }
         if (!found.hasWal()) {
             // A restored backup. It will have a WAL if this start is interrupted.
-            writeIfPossible(olderDataFile, "");
+            olderDataFile.write("");
             return Optional.empty();
         }
         return Optional.of(
                 ("%s-wal is damaged or missing: the database ends at revision %d, but this server has acknowledged revision %d."
                                 + " To continue without the later changes, run `%s`")
-                        .formatted(file, found.revision(), seen, RecoveryAdvice.touchCommand(olderDataFile)));
+                        .formatted(file, found.revision(), seen, RecoveryAdvice.touchCommand(olderDataFile.file())));
     }
 
     private long recordedRevision() {
-        Path directory = server.resolve("db/server");
-        long seen = SeenChange.parse(text(directory.resolve("newest-change")))
+        Path directory = NodeFile.SERVER_STATE.inServer(server);
+        long seen = NodeRecord.inServer(server, NodeFile.NEWEST_CHANGE)
+                .read()
+                .map(String::strip)
+                .flatMap(SeenChange::parse)
                 .map(SeenChange::revision)
                 .orElse(0L);
         return new LastCommitFile(directory.resolve(LastCommitFile.NAME), clock)
@@ -210,7 +192,7 @@ public final class StoreGuard {
 
     /** Prepares for a new cluster: sets the etcd member aside, and deletes the marker files of the previous datastore. */
     public void leaveCluster() {
-        LOG.atWarn().addKeyValue("file", newClusterFile).log("starting a new, empty cluster as requested");
+        LOG.atWarn().addKeyValue("file", newClusterFile.file()).log("starting a new, empty cluster as requested");
         try {
             new EtcdDirectory(server).setAsideOld(clock.instant());
         } catch (IOException e) {
@@ -221,9 +203,10 @@ public final class StoreGuard {
     }
 
     /** Names the data that is absent if the server has neither a Raft log nor a SQLite file. */
-    public String missingData() {
-        boolean wasSqlite = text(servedFile).equals(SQLITE) && !hasServedEtcd();
-        return server.resolve(wasSqlite ? "db/state.db" : "db/etcd/member/wal") + " is missing or empty";
+    public String missingData(NodeHistory history) {
+        boolean wasSqlite =
+                history instanceof NodeHistory.DataLost lost && lost.datastore() == NodeHistory.Datastore.SQLITE;
+        return (wasSqlite ? NodeFile.SQLITE : NodeFile.RAFT_LOG).inServer(server) + " is missing or empty";
     }
 
     /** Returns the error that stops the server, with the commands to recover it. */
@@ -242,28 +225,12 @@ public final class StoreGuard {
      */
     public void recordServed(@Nullable SelectedDatastore datastore) {
         if (datastore == null) {
-            writeIfPossible(servedFile, ETCD + "\n");
+            servedFile.write(ETCD + "\n");
         } else {
-            writeIfPossible(servedFile, (endpointMarker.exists() ? ENDPOINT : SQLITE) + "\n");
+            servedFile.write((endpointMarker.exists() ? ENDPOINT : SQLITE) + "\n");
             AtomicFile.delete(KnownServersFile.in(server));
         }
-        AtomicFile.delete(newClusterFile);
-        AtomicFile.delete(olderDataFile);
-    }
-
-    /** A full disk must not keep the server from starting. */
-    private static void writeIfPossible(Path file, String text) {
-        try {
-            AtomicFile.write(file, text, "rw-------");
-        } catch (UncheckedIOException e) {
-            LOG.atWarn()
-                    .addKeyValue("file", file)
-                    .setCause(e)
-                    .log("failed to write a marker file; the next start retries");
-        }
-    }
-
-    private static String text(Path file) {
-        return FileDamage.text(file).orElse("").strip();
+        newClusterFile.delete();
+        olderDataFile.delete();
     }
 }

@@ -11,6 +11,7 @@ import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.OperatorError;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.nodestate.history.NodeHistory;
 import io.kvorum.sql.SqlSettings;
 import io.kvorum.sql.SqlStore;
 import io.kvorum.sql.endpoint.Datastore;
@@ -60,7 +61,7 @@ class StoreGuardTest {
     @Test
     void customCasAreAFirstStartButAServingCertificateIsNot() {
         write("tls/server-ca.crt", "custom");
-        guard.checkSqlite();
+        checkSqlite();
 
         write("tls/serving-kube-apiserver.crt", "issued by an earlier release");
         assertRefused(database + " is missing");
@@ -70,7 +71,7 @@ class StoreGuardTest {
     @Test
     void damagedDatabaseIsRefusedAndUnchanged() throws IOException {
         serve("/bootstrap/a");
-        guard.checkSqlite();
+        checkSqlite();
         byte[] intact = Files.readAllBytes(database);
         byte[] half = Arrays.copyOf(intact, intact.length / 2);
 
@@ -90,7 +91,7 @@ class StoreGuardTest {
     @Test
     void damagedWalIsRefusedUntilTheLossIsAccepted() throws IOException {
         byte[] frames = killWhileServing();
-        guard.checkSqlite();
+        checkSqlite();
 
         Files.write(wal, new byte[frames.length]);
         assertRefused(wal + " is damaged: its header");
@@ -99,7 +100,7 @@ class StoreGuardTest {
         assertRefused("accept-older-data");
 
         write("accept-older-data", "");
-        guard.checkSqlite();
+        checkSqlite();
     }
 
     @Test
@@ -107,10 +108,10 @@ class StoreGuardTest {
         killWhileServing();
         Files.delete(wal);
         Files.deleteIfExists(server.resolve("db/state.db-shm"));
-        guard.checkSqlite();
+        checkSqlite();
 
         write("db/state.db-shm", "");
-        guard.checkSqlite();
+        checkSqlite();
 
         guard.recordServed(SelectedDatastore.of(settings).orElseThrow());
         assertRefused("accept-older-data");
@@ -119,7 +120,7 @@ class StoreGuardTest {
     @Test
     void lossOfTheLastCommitIsRefusedAndItsRevisionIsNotReused() throws IOException {
         long acknowledged = killBeforeThePeriodicRecord();
-        guard.checkSqlite();
+        checkSqlite();
 
         byte[] frames = Files.readAllBytes(wal);
         Files.write(wal, Arrays.copyOf(frames, frames.length / 2));
@@ -128,7 +129,7 @@ class StoreGuardTest {
         assertRefused("acknowledged revision " + acknowledged);
 
         write("accept-older-data", "");
-        guard.checkSqlite();
+        checkSqlite();
         try (SqlStore store = open();
                 LastSeenChangeFile record = lastSeenChange(store)) {
             record.confirm();
@@ -145,7 +146,7 @@ class StoreGuardTest {
 
         Path original = Files.move(lastCommit(), server.resolve("original"));
         Files.copy(original, lastCommit(), StandardCopyOption.COPY_ATTRIBUTES);
-        guard.checkSqlite();
+        checkSqlite();
     }
 
     @Test
@@ -155,7 +156,7 @@ class StoreGuardTest {
         Files.write(wal, Arrays.copyOf(Files.readAllBytes(wal), 100));
         Files.write(lastCommit(), Files.readAllBytes(lastCommit()));
 
-        assertThatCode(guard::checkSqlite).doesNotThrowAnyException();
+        assertThatCode(this::checkSqlite).doesNotThrowAnyException();
     }
 
     @Test
@@ -165,7 +166,7 @@ class StoreGuardTest {
         Files.setLastModifiedTime(
                 lastCommit(), FileTime.from(serverClock.instant().minusSeconds(1)));
 
-        assertThatCode(guard::checkSqlite).doesNotThrowAnyException();
+        assertThatCode(this::checkSqlite).doesNotThrowAnyException();
     }
 
     @Test
@@ -173,7 +174,7 @@ class StoreGuardTest {
         killBeforeThePeriodicRecord();
         Files.delete(wal);
 
-        guard.checkSqlite();
+        checkSqlite();
 
         assertThat(server.resolve("accept-older-data")).exists();
     }
@@ -199,14 +200,14 @@ class StoreGuardTest {
         assertRefused("is damaged");
 
         write("db/version", "3 v1.0.0");
-        guard.checkSqlite();
+        checkSqlite();
         serve("/registry/b");
         new StorageVersion(server).write();
-        guard.checkSqlite();
+        checkSqlite();
         assertThat(server.resolve("known-damage")).exists();
 
         Files.write(database, intact);
-        guard.checkSqlite();
+        checkSqlite();
         Files.write(database, damaged);
         assertRefused("is damaged");
     }
@@ -215,12 +216,12 @@ class StoreGuardTest {
     void newClusterFileReplacesOnlyLostDataAndOnlyOnce() throws IOException {
         serve("/bootstrap/a");
         write("new-cluster", "");
-        guard.checkSqlite();
+        checkSqlite();
         assertThat(database).isNotEmptyFile();
 
         write("db/state.db", "damaged");
-        guard.checkSqlite();
-        guard.checkSqlite(); // after a power loss
+        checkSqlite();
+        checkSqlite(); // after a power loss
         assertThat(server.resolve("db/state.db.old-7")).hasContent("damaged");
 
         serve("/bootstrap/b");
@@ -236,7 +237,7 @@ class StoreGuardTest {
         assertRefused("db/etcd/member/wal is missing");
 
         Files.delete(server.resolve("cluster"));
-        guard.checkSqlite();
+        checkSqlite();
     }
 
     @Test
@@ -246,16 +247,20 @@ class StoreGuardTest {
         guard.recordServed(datastore);
 
         Files.delete(server.resolve("db/server/datastore"));
-        guard.checkSqlite();
+        checkSqlite();
 
         Directories.delete(server.resolve("db"));
         assertRefused("is missing");
     }
 
+    private void checkSqlite() {
+        guard.checkSqlite(NodeHistory.ofServer(server.getParent(), SelectedDatastore.expectedFile(settings)));
+    }
+
     private void assertRefused(String problem) {
         byte[] content = FileDamage.read(database);
         byte[] frames = FileDamage.read(wal);
-        assertThatThrownBy(guard::checkSqlite)
+        assertThatThrownBy(this::checkSqlite)
                 .isInstanceOf(OperatorError.class)
                 .hasMessageContainingAll(
                         problem, "--cluster-reset-restore-path=", "touch '" + server + "/new-cluster'");

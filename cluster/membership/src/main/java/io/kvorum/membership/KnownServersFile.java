@@ -5,6 +5,7 @@ import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.store.StoreException;
 import java.io.UncheckedIOException;
@@ -46,7 +47,7 @@ public final class KnownServersFile implements AutoCloseable {
     }
 
     public static Path in(Path serverDirectory) {
-        return serverDirectory.resolve("cluster");
+        return NodeFile.KNOWN_SERVERS.inServer(serverDirectory);
     }
 
     /** The other servers last known, such as {@code https://10.0.0.2:6443}; empty for a single server. */

@@ -2,6 +2,7 @@ package io.kvorum.membership;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
+import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -17,8 +18,6 @@ public enum StoreOrigin {
     NOTHING,
     /** The other servers replicate the store to this server. */
     CLUSTER;
-
-    private static final String MARK = "has-voted";
 
     /**
      * @param serverDirectory {@code <data-dir>/server}
@@ -36,7 +35,7 @@ public enum StoreOrigin {
 
     /** Returns true if this disk has an embedded etcd. */
     public static boolean hasLog(Path serverDirectory) {
-        return isFilled(storeDirectory(serverDirectory).resolve("member/wal"));
+        return isFilled(NodeFile.RAFT_LOG.inServer(serverDirectory));
     }
 
     /** Returns true if this server was part of a multi-server embedded etcd cluster. */
@@ -46,19 +45,19 @@ public enum StoreOrigin {
 
     /** Returns true if the member on this disk has completed its first start or its join. */
     public static boolean hasVoted(Path serverDirectory) {
-        return Files.exists(storeDirectory(serverDirectory).resolve(MARK));
+        return Files.exists(NodeFile.ETCD_VOTED.inServer(serverDirectory));
     }
 
     /** Records that this server's member is a voter. From then on, the store on this disk is used regardless of the flags. */
     public static void markVoted(Path storeDirectory) {
-        Path mark = storeDirectory.resolve(MARK);
+        Path mark = storeDirectory.resolve(NodeFile.ETCD_VOTED.path().getFileName());
         if (!Files.exists(mark)) {
             AtomicFile.write(mark, "", "rw-------");
         }
     }
 
     public static Path storeDirectory(Path serverDirectory) {
-        return serverDirectory.resolve("db/etcd");
+        return NodeFile.ETCD.inServer(serverDirectory);
     }
 
     private static boolean isFilled(Path directory) {

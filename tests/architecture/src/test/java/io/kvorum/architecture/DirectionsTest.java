@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +48,7 @@ class DirectionsTest {
         modules.put("process", Set.of("model"));
         modules.put("apimachinery", Set.of("model"));
         modules.put("pki", Set.of("model", "files"));
+        modules.put("nodestate", Set.of("files", "pki"));
         modules.put("http", Set.of("model"));
         modules.put("tunnel", Set.of("model", "http"));
         modules.put("restic", Set.of("model", "process", "files", "http"));
@@ -68,7 +70,9 @@ class DirectionsTest {
         modules.put("cel", Set.of("model", "apimachinery"));
         modules.put("kinds", Set.of("model", "apimachinery", "cel"));
         modules.put("registry", Set.of("model", "apimachinery", "kinds", "mvcc", "store"));
-        modules.put("apiserver", Set.of("model", "apimachinery", "pki", "http", "spdy", "cel", "kinds", "registry"));
+        modules.put(
+                "apiserver",
+                Set.of("model", "apimachinery", "pki", "http", "spdy", "cel", "kinds", "registry", "files"));
         modules.put("supervisor", Set.of("model", "files", "pki", "http", "tunnel"));
         modules.put("etcdserver", Set.of("model", "mvcc", "raft", "store", "engine", "snapshot", "http"));
         modules.put("client", Set.of("model", "http"));
@@ -76,7 +80,9 @@ class DirectionsTest {
         modules.put("scheduler", Set.of("model", "replication", "client"));
         modules.put("cri", Set.of("model"));
         modules.put("network", Set.of("model", "process", "files", "client"));
-        modules.put("kubelet", Set.of("model", "process", "replication", "files", "client", "http", "cri", "network"));
+        modules.put(
+                "kubelet",
+                Set.of("model", "process", "replication", "files", "client", "http", "cri", "network", "apimachinery"));
         modules.put(
                 "volumebackup",
                 Set.of("model", "process", "files", "http", "restic", "replication", "client", "cri", "kubelet"));
@@ -87,7 +93,7 @@ class DirectionsTest {
         modules.put("ingress", Set.of("model", "client"));
         modules.put("metrics", Set.of("model", "http", "client"));
         modules.put("etcdctl", Set.of("model", "files", "pki", "snapshot"));
-        modules.put("crictl", Set.of("model", "process", "files", "http", "spdy", "cri", "etcdctl"));
+        modules.put("crictl", Set.of("model", "process", "files", "http", "spdy", "cri", "etcdctl", "apimachinery"));
         modules.put(
                 "membership",
                 Set.of(
@@ -234,6 +240,28 @@ class DirectionsTest {
                         "controllers",
                         "scheduler",
                         "membership"));
+        // Any module that reads a node's files takes their paths from the table.
+        for (String module : List.of(
+                "supervisor",
+                "kubelet",
+                "drbd",
+                "volumebackup",
+                "membership",
+                "secretsencryption",
+                "certificates",
+                "snapshots",
+                "datastore",
+                "status",
+                "notifications",
+                "backups",
+                "volumes",
+                "site",
+                "controlplane")) {
+            modules.put(
+                    module,
+                    Stream.concat(modules.get(module).stream(), Stream.of("nodestate"))
+                            .collect(Collectors.toSet()));
+        }
         Set<String> everything = new TreeSet<>(modules.keySet());
         everything.removeAll(Set.of("etcdctl", "crictl", "inmemory"));
         modules.put("server", everything);
@@ -255,6 +283,7 @@ class DirectionsTest {
                         "site",
                         "backups",
                         "volumes",
+                        "nodestate",
                         "server"));
         modules.put(
                 "testcluster",

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.architecture.Repository.TextFile;
 import io.kvorum.kubelet.config.NodePaths;
+import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -22,10 +25,10 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Generates the tables of ports, paths and metrics in docs/reference from the code, and fails when they are stale. Run it with
- * {@code -Dupdate=true} to rewrite them. Ports and paths are described on their pages; a new one gets an empty row to fill in.
+ * {@code -Dupdate=true} to rewrite them. Ports and paths are described on their pages; a new one gets an empty cell to fill in.
  */
 class ReferencePagesTest {
-    private static final String DATA = "/var/lib/rancher/k3s";
+    private static final String DATA = NodeFile.DEFAULT_DATA_DIRECTORY;
     private static final String TABLE_START = "---|\n";
 
     private static final Pattern PORT = Pattern.compile("PORT = (\\d+);|-port\"[^;]{0,200}?\\b(644\\d)\\b");
@@ -33,6 +36,8 @@ class ReferencePagesTest {
             Pattern.compile("\"(/(?:etc/rancher|var/lib/(?:rancher|kubelet|cni)|run/k3s)[\\w/.-]*)\"");
     private static final Pattern SERVER_PATH = Pattern.compile(
             "(?:server(?:Folder|Directory)(?:\\(\\))?\\s*\\.resolve\\(\"|\\.resolve\\(\"server/)(db/[\\w.-]+|[\\w.-]+)");
+    private static final Pattern AGENT_PATH = Pattern.compile(
+            "(?:agent(?:Directory)?(?:\\(\\))?\\s*\\.resolve\\(\"|\"agent/)(etc/[\\w.-]+(?=\")|(?!etc/|client-|serving-)[\\w.-]+)");
     private static final Pattern METRICS_CODE = Pattern.compile("Metric|[Pp]rometheus");
     private static final Pattern METRIC = Pattern.compile(
             "(aggregator|apiserver|authentication|authorization|container|etcd|grpc|k3s|kubelet|kubeproxy|kubernetes|kvorum"
@@ -57,25 +62,43 @@ class ReferencePagesTest {
                 .map(Integer::valueOf)
                 .distinct()
                 .sorted()
-                .map(String::valueOf)
+                .map("| `%s` |"::formatted)
                 .toList();
 
-        assertThat(ports).contains("2379", "6443", "10250");
+        assertThat(ports).contains("| `2379` |", "| `6443` |", "| `10250` |");
         assertDescribed("ports.md", ports);
     }
 
     @Test
-    void pathReferenceIsUpToDate() throws IOException, ReflectiveOperationException {
+    void pathReferenceIsUpToDate() throws IOException {
+        assertDescribed(
+                "paths.md",
+                Stream.of(NodeFile.values())
+                        .sorted(Comparator.comparing(file -> file.path().toString()))
+                        .map(ReferencePagesTest::pathCells)
+                        .toList());
+    }
+
+    private static String pathCells(NodeFile file) {
+        return Stream.of(file.owner(), file.protection(), file.whenMissing(), file.whenFull())
+                .map(value -> value.name().toLowerCase(Locale.ROOT).replace('_', ' '))
+                .collect(Collectors.joining(" | ", "| `%s` | ".formatted(file.path()), " |"));
+    }
+
+    @Test
+    void everyPathInTheCodeHasARowInTheTable() throws ReflectiveOperationException {
         SortedSet<String> paths = matches(ABSOLUTE_PATH).collect(Collectors.toCollection(TreeSet::new));
         matches(SERVER_PATH).forEach(path -> paths.add(DATA + "/server/" + path));
+        matches(AGENT_PATH).forEach(path -> paths.add(DATA + "/agent/" + path));
         for (Method method : NodePaths.class.getMethods()) {
             if (method.getReturnType() == Path.class && method.getParameterCount() == 0) {
                 paths.add(method.invoke(NodePaths.under(Path.of(DATA))).toString());
             }
         }
 
-        assertThat(paths).contains(DATA + "/server/token", DATA + "/agent/images", "/etc/rancher/k3s/k3s.yaml");
-        assertDescribed("paths.md", paths);
+        assertThat(paths).contains(DATA + "/server/token", DATA + "/agent/images");
+        Stream.of(NodeFile.values()).forEach(file -> paths.remove(file.path().toString()));
+        assertThat(paths).as("paths that need a row in NodeFile").isEmpty();
     }
 
     @Test
@@ -135,18 +158,25 @@ class ReferencePagesTest {
                 .map(found -> found.group(1) == null ? found.group(2) : found.group(1));
     }
 
-    private static void assertDescribed(String name, Collection<String> keys) throws IOException {
+    /** @param generated the first cells of each row. The page has the other cells, in the row with the same first cell. */
+    private static void assertDescribed(String name, Collection<String> generated) throws IOException {
         List<String> known = Files.readAllLines(page(name));
-        List<String> rows = keys.stream()
-                .map("| `%s` |"::formatted)
-                .map(start -> known.stream()
-                        .filter(line -> line.startsWith(start))
-                        .findFirst()
-                        .orElse(start + " |"))
+        List<String> rows = generated.stream()
+                .map(start -> start + description(start, known))
                 .toList();
 
         assertTable(name, rows.stream());
-        assertThat(rows).as("rows of %s need a description", name).noneMatch(row -> row.endsWith("` | |"));
+        assertThat(rows).as("rows of %s need a description", name).noneMatch(row -> row.endsWith(" | |"));
+    }
+
+    private static String description(String start, List<String> known) {
+        String firstCell = start.substring(0, start.indexOf("` |"));
+        int separators = start.split("\\|", -1).length - 1;
+        return known.stream()
+                .filter(line -> line.startsWith(firstCell + "` |"))
+                .map(line -> line.split("\\|", separators + 1)[separators])
+                .findFirst()
+                .orElse(" |");
     }
 
     /** The generated table is the last one, and ends the page. */

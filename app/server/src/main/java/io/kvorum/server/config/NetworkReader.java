@@ -3,13 +3,14 @@ package io.kvorum.server.config;
 import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
+import io.kvorum.nodestate.history.NodeHistory;
 import io.kvorum.server.config.OptionType.PortRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Reads and validates the cluster's IP ranges, DNS addresses and node ports. Not thread-safe. */
-record NetworkReader(Settings settings) {
+record NetworkReader(Settings settings, NodeHistory history) {
     private static final int POD_CIDR_PREFIX = 24;
 
     /** A flag that is repeated for one family has its last value, like other flags. */
@@ -42,7 +43,7 @@ record NetworkReader(Settings settings) {
         for (String range : network.clusterCidrs()) {
             IpFamily family = IpFamily.of(range);
             Optional<IpNetwork> address = family.first(addresses).flatMap(IpNetwork::address);
-            if (address.isEmpty() && !backend.equals("none") && isFirstStart()) {
+            if (address.isEmpty() && !backend.equals("none") && history.isNewServer()) {
                 settings.problem(
                         "--cluster-cidr has the %1$s range %2$s, but this node has no %1$s address; add one to --node-ip, or change the ranges"
                                 .formatted(family, range));
@@ -64,17 +65,13 @@ record NetworkReader(Settings settings) {
         }
         return range.subnet(0, Math.max(range.prefix(), POD_CIDR_PREFIX)).contains(address)
                 && !settings.isSet(ServerOptions.SERVER)
-                && isFirstStart();
-    }
-
-    private boolean isFirstStart() {
-        return !FirstStart.hasData(settings.get(NodeOptions.DATA_DIR));
+                && history.isNewServer();
     }
 
     private List<String> ranges(Option<String> option) {
         List<String> all = settings.list(option).stream().distinct().toList();
         List<String> ranges = lastOfEachFamily(all);
-        if (ranges.size() < all.size() && isFirstStart()) {
+        if (ranges.size() < all.size() && history.isNewServer()) {
             settings.problem("--%s must have at most one range of each IP family".formatted(option.name()));
         }
         return ranges.isEmpty() ? List.of(option.defaultValue()) : ranges;

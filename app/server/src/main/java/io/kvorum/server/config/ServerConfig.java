@@ -8,12 +8,15 @@ import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.controlplane.FailoverProfile;
 import io.kvorum.datastore.DatastoreSettings;
+import io.kvorum.datastore.SelectedDatastore;
 import io.kvorum.datastore.StoreGuard;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
 import io.kvorum.membership.JoinSettings;
 import io.kvorum.membership.ReplacementPolicy;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.model.UrlHost;
+import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.history.NodeHistory;
 import io.kvorum.notifications.NotificationSettings;
 import io.kvorum.servicelb.AddressPool;
 import io.kvorum.servicelb.ServiceLoadBalancer;
@@ -241,14 +244,12 @@ public record ServerConfig(
      * Settings of this host as a node.
      *
      * @param addresses at most one for each IP family, the primary one first
-     * @param hostName present if the name is derived from it
      * @param externalAddresses the addresses at which clients outside the cluster reach it
      * @param usesMirrorsAlone true if pulls never fall back from a mirror to its registry
      * @param startAnnotations Node annotations that record the flags and environment
      */
     public record NodeSettings(
             String name,
-            Optional<String> hostName,
             List<String> addresses,
             List<String> externalAddresses,
             List<NodeAddress> dnsNames,
@@ -284,7 +285,6 @@ public record ServerConfig(
         public NodeSettings withAddresses(List<String> others) {
             return new NodeSettings(
                     name,
-                    hostName,
                     others,
                     externalAddresses,
                     dnsNames,
@@ -314,11 +314,11 @@ public record ServerConfig(
     }
 
     public Path serverDirectory() {
-        return dataDir.resolve("server");
+        return NodeFile.SERVER.in(dataDir);
     }
 
     public Path agentDirectory() {
-        return dataDir.resolve("agent");
+        return NodeFile.AGENT.in(dataDir);
     }
 
     public boolean hasBuiltInDns() {
@@ -363,6 +363,11 @@ public record ServerConfig(
                 cluster.joins(),
                 tokens.token(),
                 plane::quotaBytes);
+    }
+
+    /** Reads the server's history, with the SQLite file that its flags select. */
+    public NodeHistory readHistory() {
+        return NodeHistory.ofServer(dataDir, SelectedDatastore.expectedFile(datastoreSettings()));
     }
 
     public StoreGuard storeGuard(InstantSource clock) {

@@ -7,10 +7,11 @@ import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.externaletcd.ExternalEtcdConfig;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
 import io.kvorum.membership.ReplacementPolicy;
-import io.kvorum.membership.formation.FormationFile;
 import io.kvorum.membership.formation.SiteKey;
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.history.NodeHistory;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.server.config.ServerConfig.AdminKubeconfig;
@@ -30,7 +31,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts {@link Settings} to a {@link ServerConfig}, and validates combinations of options. Not thread-safe. */
 public final class ServerConfigReader {
-    private static final Pattern HOST_NAME = Pattern.compile("[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?");
     private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9./_-]+=[A-Za-z0-9._-]*");
     private static final Pattern TAINT =
             Pattern.compile("[A-Za-z0-9./_-]+(=[A-Za-z0-9._-]*)?:(NoSchedule|PreferNoSchedule|NoExecute)");
@@ -61,10 +60,12 @@ public final class ServerConfigReader {
 
     private final Settings settings;
     private final HostInfo machine;
+    private final NodeHistory history;
 
     ServerConfigReader(Settings settings, HostInfo machine) {
         this.settings = settings;
         this.machine = machine;
+        this.history = settings.readHistory();
     }
 
     /** @throws ConfigurationProblems with all errors at once */
@@ -94,9 +95,9 @@ public final class ServerConfigReader {
 
     private ServerConfig read() {
         DeferredFlags deferred = DeferredFlags.read(settings);
-        ServerRoles roles = ServerRoles.read(settings, deferred);
+        ServerRoles roles = ServerRoles.read(settings, history.data(), deferred);
         boolean runsAgent = !settings.isOn(ServerOptions.DISABLE_AGENT) && !roles.isWitness();
-        var networks = new NetworkReader(settings);
+        var networks = new NetworkReader(settings, history);
         ClusterNetwork network = networks.read();
         NodeAddressSelector selector = NodeAddressSelector.read(settings, machine);
         // Runbooks reset a cluster without the service's flags.
@@ -166,7 +167,7 @@ public final class ServerConfigReader {
         }
         if (settings.isSet(ServerOptions.SERVER)
                 || settings.isOn(ServerOptions.CLUSTER_RESET)
-                || FirstStart.hasData(settings.get(NodeOptions.DATA_DIR))) {
+                || !history.isNewServer()) {
             return;
         }
         if (settings.isOn(ServerOptions.CLUSTER_INIT)) {
@@ -210,7 +211,7 @@ public final class ServerConfigReader {
 
     private Path localVolumes(Path dataDir) {
         Path directory = settings.find(ServerOptions.DEFAULT_LOCAL_STORAGE_PATH)
-                .orElse(dataDir.resolve("storage"))
+                .orElse(NodeFile.LOCAL_VOLUMES.in(dataDir))
                 .normalize();
         if (!directory.isAbsolute() || directory.getNameCount() == 0) {
             settings.problem("--default-local-storage-path must be an absolute path such as /data/volumes, not \"%s\""
@@ -228,7 +229,7 @@ public final class ServerConfigReader {
                 settings.find(ServerOptions.DATASTORE_CERTFILE).orElse(""),
                 settings.find(ServerOptions.DATASTORE_KEYFILE).orElse(""));
         try {
-            if (Datastore.parse(flags, dataDir.resolve("server")).isEmpty()) {
+            if (Datastore.parse(flags, NodeFile.SERVER.in(dataDir)).isEmpty()) {
                 ExternalEtcdConfig.of(flags.endpoint(), ExternalEtcdConfig.TlsFiles.NONE, "");
             }
         } catch (OperatorError e) {
@@ -376,19 +377,7 @@ public final class ServerConfigReader {
     }
 
     NodeSettings node(List<String> addresses) {
-        String name =
-                settings.find(NodeOptions.NODE_NAME).orElse(machine.hostName()).toLowerCase(Locale.ROOT);
-        // Hosts from one disk image have the same host name.
-        boolean hasFormedSite = !settings.isSet(NodeOptions.NODE_NAME)
-                && Files.isReadable(settings.serverDirectory())
-                && new FormationFile(settings.serverDirectory()).role().isPresent();
-        if (settings.isOn(NodeOptions.WITH_NODE_ID) || hasFormedSite) {
-            name = name + "-" + machine.nodeId().get();
-        }
-        if (!HOST_NAME.matcher(name).matches()) {
-            settings.problem("--node-name%s must be lower-case letters, digits, \"-\" and \".\", not \"%s\""
-                    .formatted(settings.isSet(NodeOptions.NODE_NAME) ? "" : ", whose default is the host name,", name));
-        }
+        String name = new NodeNameReader(settings, machine, history).read();
         List<String> labels = settings.list(NodeOptions.NODE_LABEL);
         for (String label : labels) {
             check(label, name);
@@ -402,7 +391,6 @@ public final class ServerConfigReader {
         KubeletChecks.report(settings, name, addresses);
         return new NodeSettings(
                 name,
-                Optional.of(machine.hostName()).filter(_ -> !settings.isSet(NodeOptions.NODE_NAME)),
                 addresses,
                 settings.list(NodeOptions.NODE_EXTERNAL_IP),
                 dnsNames(),

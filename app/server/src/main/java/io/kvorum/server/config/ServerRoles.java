@@ -1,9 +1,8 @@
 package io.kvorum.server.config;
 
-import io.kvorum.membership.StoreOrigin;
+import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.history.NodeHistory.LocalData;
 import io.kvorum.store.LeaderRole;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -18,20 +17,19 @@ public record ServerRoles(boolean isWitness, boolean servesApi, boolean usesRemo
         leaderRoles = Set.copyOf(leaderRoles);
     }
 
-    /** A flag that cannot apply is reported and does not stop the server, because earlier releases ignored it. */
-    static ServerRoles read(Settings settings, DeferredFlags deferred) {
-        Path server = settings.get(NodeOptions.DATA_DIR).toAbsolutePath().resolve("server");
+    /** A flag that cannot apply is reported and does not stop the server, because a change of roles must not take a site down. */
+    static ServerRoles read(Settings settings, LocalData data, DeferredFlags deferred) {
         if (settings.isOn(ServerOptions.WITNESS)) {
-            checkWitness(settings, server);
+            checkWitness(settings, data);
             return new ServerRoles(true, false, false, Set.of());
         }
         boolean usesRemoteEtcd = settings.isOn(ServerOptions.DISABLE_ETCD)
-                && applies(settings, ServerOptions.DISABLE_ETCD, etcdObstacle(settings, server));
+                && applies(settings, ServerOptions.DISABLE_ETCD, etcdObstacle(settings, data));
         boolean hasEtcd = !usesRemoteEtcd
-                && (isMember(server)
+                && (data.isEtcdMember()
                         || settings.isOn(ServerOptions.CLUSTER_INIT)
                         || settings.isSet(ServerOptions.BOOTSTRAP_EXPECT)
-                        || (settings.isSet(ServerOptions.SERVER) && !hasOtherDatastore(settings, server)));
+                        || (settings.isSet(ServerOptions.SERVER) && !hasOtherDatastore(settings, data)));
         boolean servesApi = !deferred.isOn(settings, ServerOptions.DISABLE_APISERVER)
                 || !applies(
                         settings,
@@ -46,11 +44,11 @@ public record ServerRoles(boolean isWitness, boolean servesApi, boolean usesRemo
         return new ServerRoles(false, servesApi, usesRemoteEtcd, roles);
     }
 
-    private static void checkWitness(Settings settings, Path server) {
-        if (!settings.isSet(ServerOptions.SERVER) && !isMember(server)) {
+    private static void checkWitness(Settings settings, LocalData data) {
+        if (!settings.isSet(ServerOptions.SERVER) && !data.isEtcdMember()) {
             settings.problem("--witness needs --server and --token, because a witness joins an existing cluster");
         }
-        if (hasOtherDatastore(settings, server) && !isMember(server)) {
+        if (hasOtherDatastore(settings, data) && !data.isEtcdMember()) {
             settings.problem("--witness needs embedded etcd, but this server uses SQLite or --datastore-endpoint");
         }
         if (settings.isOn(ServerOptions.DISABLE_ETCD)) {
@@ -58,24 +56,19 @@ public record ServerRoles(boolean isWitness, boolean servesApi, boolean usesRemo
         }
     }
 
-    private static String etcdObstacle(Settings settings, Path server) {
-        if (isMember(server)) {
+    private static String etcdObstacle(Settings settings, LocalData data) {
+        if (data.isEtcdMember()) {
             return "this server is an etcd member. To complete the change, annotate its Node with etcd.k3s.cattle.io/remove=true, stop the service once the member is removed, and delete "
-                    + StoreOrigin.storeDirectory(server);
+                    + NodeFile.ETCD.inServer(settings.serverDirectory());
         }
-        if (hasOtherDatastore(settings, server)) {
+        if (hasOtherDatastore(settings, data)) {
             return "this server does not use embedded etcd";
         }
         return settings.isSet(ServerOptions.SERVER) ? "" : "it needs --server";
     }
 
-    private static boolean isMember(Path server) {
-        return Files.exists(StoreOrigin.storeDirectory(server).resolve("member"));
-    }
-
-    private static boolean hasOtherDatastore(Settings settings, Path server) {
-        return !settings.find(ServerOptions.DATASTORE_ENDPOINT).orElse("etcd").equals("etcd")
-                || Files.exists(server.resolve("db/state.db"));
+    private static boolean hasOtherDatastore(Settings settings, LocalData data) {
+        return !settings.find(ServerOptions.DATASTORE_ENDPOINT).orElse("etcd").equals("etcd") || data.hasSqlite();
     }
 
     private static boolean applies(Settings settings, Option<?> option, String obstacle) {

@@ -3,6 +3,8 @@ package io.kvorum.server.config;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.containerd.RuntimeReview;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.history.NodeHistory;
 import io.kvorum.server.config.Option.Kind;
 import io.kvorum.server.config.catalogue.IgnoredSetting;
 import io.kvorum.server.config.catalogue.Impact;
@@ -77,7 +79,7 @@ public final class Settings {
             Optional.ofNullable(variables.get(hidden)).ifPresent(value -> settings.values.put(hidden, value));
         }
         settings.values.putAll(flags);
-        settings.addSiteValues(table.command().equals("server") ? settings.storedSiteValues() : Map.of());
+        settings.addSiteValues(settings.isOfServer() ? settings.storedSiteValues() : Map.of());
         return settings;
     }
 
@@ -91,7 +93,16 @@ public final class Settings {
     }
 
     public Path serverDirectory() {
-        return get(NodeOptions.DATA_DIR).toAbsolutePath().resolve("server");
+        return NodeFile.SERVER.in(get(NodeOptions.DATA_DIR).toAbsolutePath());
+    }
+
+    boolean isOfServer() {
+        return table.command().equals("server");
+    }
+
+    NodeHistory readHistory() {
+        Path dataDir = get(NodeOptions.DATA_DIR).toAbsolutePath();
+        return isOfServer() ? NodeHistory.ofServer(dataDir) : NodeHistory.ofAgent(dataDir);
     }
 
     private void addSiteValues(Map<String, List<String>> site) {

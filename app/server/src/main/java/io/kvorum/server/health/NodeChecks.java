@@ -5,11 +5,11 @@ import io.kvorum.model.health.NodeMonitor.Schedule;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.network.kernel.HostNetwork;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.host.HostRecord;
-import io.kvorum.server.host.LocalHost;
 import io.kvorum.status.node.HostMeasurements;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -25,7 +25,7 @@ public final class NodeChecks {
     public static NodeMonitor ofServer(ServerConfig config) {
         NodeMonitor monitor = ofHost(config.dataDir(), config.node());
         if (DoctorSettings.storesData(config)) {
-            HostMeasurements.addDatastoreTo(monitor, config.dataDir().resolve("server/db"));
+            HostMeasurements.addDatastoreTo(monitor, NodeFile.DB.in(config.dataDir()));
         }
         monitor.measure(
                 Schedule.every(Duration.ofMinutes(1)),
@@ -40,7 +40,7 @@ public final class NodeChecks {
 
     /** Kvorum's own clients tolerate such a CA, so nothing else shows it. */
     static List<NodeProblem> futureAuthority(Path serverDirectory, Instant now) {
-        return authorities(serverDirectory.resolve("tls/server-ca.crt")).stream()
+        return authorities(NodeFile.SERVER_CA.inServer(serverDirectory)).stream()
                 .limit(1)
                 .map(authority -> authority.getNotBefore().toInstant())
                 .filter(now::isBefore)
@@ -65,10 +65,6 @@ public final class NodeChecks {
         HostMeasurements.addTo(monitor, dataDir);
         monitor.measure(Schedule.every(Duration.ofMinutes(1)), node.files()::check);
         monitor.measure(Schedule.every(Duration.ofMinutes(1)), RegistriesChange.since(node.registriesFile())::check);
-        node.hostName()
-                .ifPresent(started -> monitor.measure(
-                        Schedule.every(Duration.ofMinutes(1)),
-                        () -> renaming(started, LocalHost.hostName(), node.name())));
         Duration interval = Duration.ofSeconds(20);
         monitor.measure(Schedule.every(interval).confirmedFor(interval), () -> missingAddresses(node));
         var host = new HostRecord(dataDir, node.address());
@@ -94,14 +90,5 @@ public final class NodeChecks {
                 .map(address -> new NodeProblem(
                         ProblemKind.NODE_ADDRESS_MISSING, "no network interface has the node's address " + address))
                 .toList();
-    }
-
-    static List<NodeProblem> renaming(String started, String present, String nodeName) {
-        return present.equals(started)
-                ? List.of()
-                : List.of(new NodeProblem(
-                        ProblemKind.RESTART_PENDING,
-                        "the host was renamed to %s, so the next start registers another Node, without the local volumes, unless --node-name is %s"
-                                .formatted(present, nodeName)));
     }
 }

@@ -1,11 +1,9 @@
 package io.kvorum.server.host;
 
 import io.kvorum.files.AtomicFile;
-import io.kvorum.files.ChecksummedFile;
-import io.kvorum.files.FileDamage;
 import io.kvorum.model.OperatorError;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.NodeRecord;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -13,16 +11,15 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records the host on which a data directory was last used, and whether the directory is a copy. Used by one thread at a time. */
+/** Records the host and the name with which a data directory was last used, and whether the directory is a copy. Used by one thread at a time. */
 public final class HostRecord {
     private static final Logger LOG = LoggerFactory.getLogger(HostRecord.class);
-    private static final String RECORD = "agent/etc/host";
-    private static final String MARKER = "agent/is-copy";
 
     private record Entry(String id, Hardware hardware) {}
 
-    private final Path file;
-    private final Path marker;
+    private final NodeRecord file;
+    private final NodeRecord marker;
+    private final NodeRecord name;
     private final Supplier<Hardware> current;
 
     public HostRecord(Path dataDir, String address) {
@@ -30,15 +27,16 @@ public final class HostRecord {
     }
 
     HostRecord(Path dataDir, Supplier<Hardware> current) {
-        this.file = dataDir.resolve(RECORD);
-        this.marker = dataDir.resolve(MARKER);
+        this.file = NodeRecord.in(dataDir, NodeFile.HOST);
+        this.marker = NodeRecord.in(dataDir, NodeFile.IS_COPY);
+        this.name = NodeRecord.in(dataDir, NodeFile.NODE_NAME);
         this.current = current;
     }
 
     /** Call it after a reset, which makes a copy the only member of another cluster. */
     public static void clear(Path dataDir) {
-        AtomicFile.delete(dataDir.resolve(MARKER));
-        AtomicFile.delete(dataDir.resolve(RECORD));
+        AtomicFile.delete(NodeFile.IS_COPY.in(dataDir));
+        AtomicFile.delete(NodeFile.HOST.in(dataDir));
     }
 
     /** Returns true if the disk was moved or copied to this host, and the cluster has not confirmed that yet. */
@@ -52,7 +50,7 @@ public final class HostRecord {
     }
 
     void delete() {
-        AtomicFile.delete(file);
+        file.delete();
     }
 
     String id() {
@@ -61,8 +59,9 @@ public final class HostRecord {
                 .orElseGet(() -> current.get().id());
     }
 
-    /** Records this host. A full disk must not stop the node. */
-    public void save() {
+    /** Records this host and the node's name. Call it once the cluster has accepted both, so that a rejected name can be corrected. */
+    public void save(String nodeName) {
+        name.update(nodeName);
         Hardware host = current.get();
         // The address alone may be the original's, which a copy assumes until its DHCP server responds.
         if (!hasMoved()
@@ -71,14 +70,7 @@ public final class HostRecord {
                         .isPresent()) {
             return;
         }
-        String text = String.join("\n", id(), host.board(), String.join(" ", host.macs()), host.address());
-        try {
-            if (!ChecksummedFile.read(file).equals(Optional.of(text))) {
-                ChecksummedFile.write(file, text);
-            }
-        } catch (UncheckedIOException failure) {
-            LOG.atWarn().addKeyValue("file", file).setCause(failure).log("failed to record the node's host");
-        }
+        file.update(String.join("\n", id(), host.board(), String.join(" ", host.macs()), host.address()));
     }
 
     /** Logs that the node waits for the cluster's confirmation. */
@@ -99,12 +91,12 @@ public final class HostRecord {
 
     /** Describes why a node has stopped. */
     public Optional<String> refusalIfCopy() {
-        return Files.exists(marker) ? Optional.ofNullable(refusal().getMessage()) : Optional.empty();
+        return marker.exists() ? Optional.ofNullable(refusal().getMessage()) : Optional.empty();
     }
 
     private String remedy() {
         return "start the other servers; if that is impossible and the previous host will never run again, delete %s and restart"
-                .formatted(file);
+                .formatted(file.file());
     }
 
     /**
@@ -112,20 +104,15 @@ public final class HostRecord {
      * @throws OperatorError if an earlier start has found another host with this identity
      */
     public void rejectKnownCopy(String identity) {
-        if (FileDamage.text(marker).map(String::strip).equals(Optional.of(identity))) {
+        if (marker.read().map(String::strip).equals(Optional.of(identity))) {
             throw refusal();
         }
     }
 
     /** Stores the refusal, so that it also holds when the other host is unreachable later. */
     public OperatorError markCopy(String identity) {
-        OperatorError refusal = refusal();
-        try {
-            AtomicFile.write(marker, identity + "\n", "rw-r--r--");
-        } catch (UncheckedIOException failure) {
-            refusal.addSuppressed(failure);
-        }
-        return refusal;
+        marker.write(identity + "\n");
+        return refusal();
     }
 
     private OperatorError refusal() {
@@ -133,11 +120,11 @@ public final class HostRecord {
                 ("this host's disk is a copy: another host runs with the same identity. To make this host a new node, run the"
                                 + " uninstall script, which deletes its volumes, and install it with another node name. To replace the other host"
                                 + " with this one, switch that host off and delete %s")
-                        .formatted(marker));
+                        .formatted(marker.file()));
     }
 
     private Optional<Entry> read() {
-        return ChecksummedFile.read(file)
+        return file.read()
                 .map(text -> text.split("\n", -1))
                 .filter(lines -> lines.length == 4)
                 .map(lines -> new Entry(

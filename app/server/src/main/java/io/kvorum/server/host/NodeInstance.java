@@ -68,7 +68,7 @@ public final class NodeInstance implements AutoCloseable {
                 Thread.sleep(isConfirmed ? Duration.ZERO : POLL_INTERVAL);
             }
         }
-        host.save();
+        host.save(name);
         task.start();
     }
 

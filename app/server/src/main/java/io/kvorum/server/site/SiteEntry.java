@@ -1,7 +1,6 @@
 package io.kvorum.server.site;
 
 import io.kvorum.controlplane.ControlPlaneSettings;
-import io.kvorum.datastore.SelectedDatastore;
 import io.kvorum.membership.ServerJoin;
 import io.kvorum.membership.formation.FormationFile;
 import io.kvorum.membership.formation.SiteFormation;
@@ -18,7 +17,6 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +32,7 @@ public record SiteEntry(NodeContext context, Consumer<String> onWait) {
     /** Returns the context with the settings to start with. It is the same for a server that has data. */
     public NodeContext complete(ServerConfig config) {
         repairFiles(config.serverDirectory());
-        if (config.storeGuard(InstantSource.system()).hasServed()
+        if (config.readHistory().hasServed()
                 || config.roles().isWitness()
                 || !config.datastore().endpoint().isEmpty()) {
             return context;
@@ -46,7 +44,7 @@ public record SiteEntry(NodeContext context, Consumer<String> onWait) {
                             : context.settings();
             // Reads the settings again, because the formation changes the node's name.
             ServerConfig joining = ServerConfigReader.read(settings, context.host());
-            if (joining.cluster().joins() && !SelectedDatastore.hasLocalData(joining.datastoreSettings())) {
+            if (joining.cluster().joins() && !joining.readHistory().data().holdsCluster()) {
                 Map<String, List<String>> inherited = ServerJoin.request(
                                 joining.joinSettings(),
                                 SiteSettingsRoutes.INHERITED_PATH,
@@ -85,7 +83,8 @@ public record SiteEntry(NodeContext context, Consumer<String> onWait) {
 
     private Settings form(ServerConfig config) throws InterruptedException {
         var file = new FormationFile(config.serverDirectory());
-        BooleanSupplier hasData = () -> SelectedDatastore.hasLocalData(config.datastoreSettings());
+        // A restore may provide the data while this host waits.
+        BooleanSupplier hasData = () -> config.readHistory().data().holdsCluster();
         if (hasData.getAsBoolean() && !file.role().equals(Optional.of(FormationFile.Role.JOINER))) {
             return context.settings();
         }

@@ -84,7 +84,7 @@ public final class EmbeddedEtcd implements ServerStore {
         this.clock = clock;
     }
 
-    /** Keeps the cluster version from rising while this server may return to an earlier release. */
+    /** Keeps the cluster version from rising while this server may still roll back. */
     public EmbeddedEtcd holdingVersionWhile(BooleanSupplier condition) {
         holdsVersion = condition;
         return this;
@@ -215,7 +215,7 @@ public final class EmbeddedEtcd implements ServerStore {
 
     private void markRestoredNodes() throws InterruptedException {
         var nodes = new RestoredNodes(directory());
-        // With other members, the cluster has run since the restore, for example with an earlier release.
+        // With other members, the cluster has run since the restore, and the conditions are current.
         if (!nodes.isPending()
                 || origin != StoreOrigin.DISK
                 || store().members().all().size() > 1) {

@@ -7,6 +7,7 @@ import io.kvorum.membership.PeerProbe;
 import io.kvorum.membership.ServerJoin;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.history.NodeHistory;
 import io.kvorum.raft.MemberDamaged;
 import io.kvorum.secretsencryption.ProviderJoinCheck;
 import io.kvorum.server.config.ServerConfig;
@@ -50,21 +51,22 @@ final class MemberRecovery {
      * @throws OperatorError if the data is lost and no other servers can replace it; no file has changed
      */
     Start prepare(@Nullable MemberDamaged damage) throws InterruptedException {
-        boolean isUsable = damage == null && StoreOrigin.hasLog(server);
+        NodeHistory history = config.readHistory(); // A migration may just have replaced the datastore.
+        boolean isUsable = damage == null && history.data().hasRaftLog();
         if (guard.isNewClusterAllowed() && !(isUsable && StoreOrigin.hasVoted(server))) {
             guard.leaveCluster();
             return new Start(StoreOrigin.NOTHING, null);
         }
         if (!isUsable) {
-            if (guard.hasServed()) {
-                return rejoin(damage == null ? guard.missingData() : String.valueOf(damage.getMessage()));
+            if (history.hasServed()) {
+                return rejoin(damage == null ? guard.missingData(history) : String.valueOf(damage.getMessage()));
             }
             directory.setAsideDamaged(); // left by an interrupted first start or join
         }
         return switch (StoreOrigin.of(server, config.cluster().joins())) {
             case CLUSTER -> new Start(StoreOrigin.CLUSTER, prepareJoin(config.joinSettings()));
             // The log of an interrupted first start may lack the entry that makes this server a member.
-            case DISK -> new Start(guard.hasServed() ? StoreOrigin.DISK : StoreOrigin.NOTHING, null);
+            case DISK -> new Start(history.hasServed() ? StoreOrigin.DISK : StoreOrigin.NOTHING, null);
             case NOTHING -> new Start(StoreOrigin.NOTHING, null);
         };
     }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,9 +43,24 @@ final class UnsupportedSettingsTest {
         assertThatThrownBy(() -> start(RESTRICTION)).hasMessageContaining(NAME);
     }
 
+    @Test
+    void formerAgentIsANewServerButNotANewAgent() throws IOException {
+        String restriction = "--kubelet-arg=enable-server=false";
+        Supplier<Settings> agent = () -> Settings.merge(
+                OptionTable.agent(),
+                List.of(restriction),
+                Map.of("K3S_DATA_DIR", dataDir.toString()),
+                new ConfigurationFiles(dataDir.resolve("none")));
+        assertThat(FirstStart.blockingSettings(agent.get())).isNotEmpty();
+
+        write("agent/client-kubelet.crt", "");
+
+        assertThat(FirstStart.blockingSettings(agent.get())).isEmpty();
+        assertThatThrownBy(() -> start(RESTRICTION)).hasMessageContaining(NAME);
+    }
+
     @ParameterizedTest
-    @ValueSource(
-            strings = {"server/db/state.db", "server/db/etcd/member/wal", "server/token", "agent/client-kubelet.crt"})
+    @ValueSource(strings = {"server/db/state.db", "server/db/etcd/member/wal", "server/token", "server/served"})
     void nodeWithDataStartsAndReports(String file) throws IOException {
         write(file, "");
         assertThat(start(RESTRICTION)).containsExactly(NAME);

@@ -43,13 +43,4 @@ class NodeChecksTest {
         assertThat(change.check()).extracting(NodeProblem::kind).containsExactly(ProblemKind.RESTART_PENDING);
         assertThat(RegistriesChange.since(file).check()).isEmpty();
     }
-
-    @Test
-    void renamedHostIsToldHowToKeepItsNode() {
-        assertThat(NodeChecks.renaming("till", "till", "till")).isEmpty();
-        assertThat(NodeChecks.renaming("till", "office", "till-4f2a"))
-                .singleElement()
-                .asString()
-                .contains("renamed to office", "--node-name is till-4f2a");
-    }
 }

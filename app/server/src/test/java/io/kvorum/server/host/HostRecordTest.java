@@ -18,7 +18,7 @@ class HostRecordTest {
 
     @Test
     void onlyAnotherBoardOrOtherMacsWithAnotherAddressCountAsAMove() {
-        on(ORIGINAL).save();
+        on(ORIGINAL).save("h1");
 
         assertThat(List.of(
                         new Hardware("board", List.of("b", "c"), "10.0.0.2"),
@@ -33,13 +33,13 @@ class HostRecordTest {
 
     @Test
     void copyThatStartsWithTheOriginalsAddressIsDetectedAtItsOwn() {
-        on(ORIGINAL).save();
+        on(ORIGINAL).save("h1");
 
-        on(new Hardware("board", List.of("c"), "10.0.0.1")).save();
+        on(new Hardware("board", List.of("c"), "10.0.0.1")).save("h1");
 
         HostRecord copy = on(new Hardware("board", List.of("c"), "10.0.0.2"));
         assertThat(copy.hasMoved()).isTrue();
-        copy.save();
+        copy.save("h1");
         assertThat(copy.hasMoved()).isFalse();
     }
 

@@ -137,15 +137,4 @@ class DatastoreSelectionTest {
                 Settings.merge(OptionTable.server(), all, Map.of(), new ConfigurationFiles(directory.resolve("none"))),
                 new HostInfo("box", () -> "127.0.0.1", () -> "0123abcd"));
     }
-
-    @Test
-    void etcdAlongsideASqliteClusterIsRejectedUnlessMigratedFromIt() throws IOException {
-        write("db/state.db");
-        write("db/server/cluster-id");
-        write("db/etcd/member/wal/log");
-        assertThatThrownBy(this::chosen).hasMessageContainingAll("two clusters", "state.db", "db/etcd");
-
-        write("db/etcd/moved");
-        assertThat(chosen()).isEmpty();
-    }
 }
