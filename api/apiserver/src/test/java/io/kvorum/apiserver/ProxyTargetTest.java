@@ -2,9 +2,9 @@ package io.kvorum.apiserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.apiserver.proxy.ResponseHead;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.RequestHead;
+import io.kvorum.http.ResponseHead;
 import io.kvorum.pki.LeafProfile;
 import java.io.IOException;
 import java.io.OutputStream;

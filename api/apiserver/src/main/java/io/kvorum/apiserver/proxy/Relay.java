@@ -3,6 +3,7 @@ package io.kvorum.apiserver.proxy;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.Headers;
+import io.kvorum.http.ResponseHead;
 import io.kvorum.http.websocket.WebSocket;
 import io.kvorum.pki.InsecureTrustManager;
 import io.kvorum.pki.Trust;

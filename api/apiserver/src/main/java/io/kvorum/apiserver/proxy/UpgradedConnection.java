@@ -4,6 +4,7 @@ import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.Headers;
 import io.kvorum.http.RequestHead;
+import io.kvorum.http.ResponseHead;
 import io.kvorum.model.task.Threads;
 import io.kvorum.spdy.SpdyConnection;
 import java.io.BufferedInputStream;
@@ -109,7 +110,7 @@ final class UpgradedConnection implements AutoCloseable {
             close();
             return new BackendResponse(head.status(), head.headers(), InputStream.nullInputStream());
         }
-        return new BackendResponse(head.status(), head.headers(), FramedBody.of(in, head.headers()));
+        return new BackendResponse(head.status(), head.headers(), head.body(in));
     }
 
     /** @param headers the headers to forward, without those of the upgrade */
@@ -153,7 +154,7 @@ final class UpgradedConnection implements AutoCloseable {
 
     /** Reads the body of an error response. */
     byte[] readBody(ResponseHead head) throws IOException {
-        return FramedBody.of(in, head.headers()).readNBytes(ERROR_BYTES);
+        return head.body(in).readNBytes(ERROR_BYTES);
     }
 
     /** Copies bytes in both directions until both end. A half-close is forwarded. */

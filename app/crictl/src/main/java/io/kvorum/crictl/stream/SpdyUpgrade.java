@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kvorum.crictl.session.Failure;
 import io.kvorum.http.RequestHead;
+import io.kvorum.http.ResponseHead;
 import io.kvorum.spdy.SpdyConnection;
 import java.io.BufferedInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -19,7 +19,6 @@ import java.time.Duration;
 final class SpdyUpgrade {
     private static final Duration CONNECT = Duration.ofSeconds(10);
     private static final int BUFFER_BYTES = 16 << 10;
-    private static final int LONGEST_HEAD = 16 << 10;
     private static final int LONGEST_REASON = 4 << 10;
 
     private SpdyUpgrade() {}
@@ -51,25 +50,12 @@ final class SpdyUpgrade {
                 .header("Content-Length", "0")
                 .header("X-Stream-Protocol-Version", protocol)
                 .writeTo(out);
-        String head = head(in);
-        String status = head.lines().findFirst().orElse("");
-        if (!status.contains(" 101 ")) {
+        ResponseHead head = ResponseHead.read(in);
+        if (head.status() != 101) {
             byte[] reason = in.readNBytes(Math.min(LONGEST_REASON, in.available()));
             throw new Failure("the streaming server rejected the request: %s %s"
-                    .formatted(status, new String(reason, UTF_8).strip())
+                    .formatted(head.statusLine(), new String(reason, UTF_8).strip())
                     .strip());
         }
-    }
-
-    private static String head(InputStream in) throws IOException {
-        StringBuilder head = new StringBuilder();
-        while (!head.toString().endsWith("\r\n\r\n") && head.length() < LONGEST_HEAD) {
-            int next = in.read();
-            if (next < 0) {
-                throw new EOFException("the streaming server closed the connection without a response");
-            }
-            head.append((char) next);
-        }
-        return head.toString();
     }
 }

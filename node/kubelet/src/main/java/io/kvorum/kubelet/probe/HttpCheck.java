@@ -3,7 +3,9 @@ package io.kvorum.kubelet.probe;
 import io.fabric8.kubernetes.api.model.HTTPGetAction;
 import io.fabric8.kubernetes.api.model.HTTPHeader;
 import io.kvorum.http.RequestHead;
+import io.kvorum.http.ResponseHead;
 import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -24,13 +26,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 
 /** One HTTP probe or hook. Redirects are followed while they stay on the same host. Used once, by one thread. */
 final class HttpCheck {
     private static final int MAX_REDIRECTS = 10;
-    private static final int LONGEST_HEAD_BYTES = 64 << 10;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
     private static final int MAX_BODY_BYTES = 1024;
@@ -77,11 +77,7 @@ final class HttpCheck {
         }
     }
 
-    private record Answer(int status, Optional<String> location, int contentLength, String body) {
-        Answer withBody(String text) {
-            return new Answer(status, location, contentLength, text);
-        }
-    }
+    private record Answer(int status, Optional<String> location, String body) {}
 
     CheckOutcome run(String host, int port) {
         String path = escaped(Optional.ofNullable(get.getPath()).orElse(""));
@@ -153,15 +149,33 @@ final class HttpCheck {
                     ? InsecureTls.sockets().createSocket(plain, target.host(), target.port(), true)
                     : plain) {
                 request(target).writeTo(socket.getOutputStream());
-                InputStream in = new BufferedInputStream(socket.getInputStream(), 1024);
-                Answer answer = parse(head(socket, in));
-                boolean hasWarningBody = answer.status() / 100 == 3 && answer.status() != 304;
-                return hasWarningBody
-                        ? answer.withBody(
-                                read(socket, in, Math.min(answer.contentLength(), MAX_BODY_BYTES), _ -> false))
-                        : answer;
+                return answer(new BufferedInputStream(untilDeadline(socket), 1024));
             }
         }
+    }
+
+    private InputStream untilDeadline(Socket socket) throws IOException {
+        return new FilterInputStream(socket.getInputStream()) {
+            @Override
+            public int read(byte[] buffer, int offset, int length) throws IOException {
+                socket.setSoTimeout(left(deadline));
+                return super.read(buffer, offset, length);
+            }
+        };
+    }
+
+    /** Reads the body only for the warning about a redirect, and only if it has a length. */
+    private static Answer answer(InputStream in) throws IOException {
+        ResponseHead head = ResponseHead.readPartial(in);
+        int length = head.headers()
+                .first("Content-Length")
+                .filter(text -> head.status() / 100 == 3 && head.status() != 304 && text.matches("[0-9]{1,9}"))
+                .map(Integer::parseInt)
+                .orElse(0);
+        return new Answer(
+                head.status(),
+                head.headers().first("Location").filter(_ -> REDIRECTS.contains(head.status())),
+                new String(in.readNBytes(Math.min(length, MAX_BODY_BYTES)), StandardCharsets.ISO_8859_1));
     }
 
     private static int left(long deadline) throws SocketTimeoutException {
@@ -170,50 +184,6 @@ final class HttpCheck {
             throw new SocketTimeoutException("timed out waiting for a response");
         }
         return (int) Math.min(millis, Integer.MAX_VALUE);
-    }
-
-    /** Reads the response head up to the empty line, or as much of it as arrives. */
-    private String head(Socket socket, InputStream in) throws IOException {
-        return read(socket, in, LONGEST_HEAD_BYTES, text -> endsWith(text, "\n\r\n") || endsWith(text, "\n\n"));
-    }
-
-    private static boolean endsWith(StringBuilder text, String end) {
-        return text.indexOf(end, Math.max(0, text.length() - end.length())) >= 0;
-    }
-
-    private String read(Socket socket, InputStream in, int maxBytes, Predicate<StringBuilder> isComplete)
-            throws IOException {
-        StringBuilder text = new StringBuilder();
-        while (text.length() < maxBytes && !isComplete.test(text)) {
-            socket.setSoTimeout(left(deadline));
-            int next = in.read();
-            if (next < 0) {
-                break;
-            }
-            text.append((char) next);
-        }
-        return text.toString();
-    }
-
-    private static Answer parse(String head) throws IOException {
-        List<String> lines = head.lines().takeWhile(line -> !line.isEmpty()).toList();
-        String[] words = lines.isEmpty() ? new String[0] : lines.getFirst().split(" ");
-        if (words.length < 2 || !words[1].matches("[0-9]{3}")) {
-            throw new IOException(lines.isEmpty() ? "EOF" : "malformed HTTP response");
-        }
-        int status = Integer.parseInt(words[1]);
-        int length = header(lines, "Content-Length:")
-                .filter(text -> text.matches("[0-9]{1,9}"))
-                .map(Integer::parseInt)
-                .orElse(0);
-        return new Answer(status, header(lines, "Location:").filter(_ -> REDIRECTS.contains(status)), length, "");
-    }
-
-    private static Optional<String> header(List<String> lines, String prefix) {
-        return lines.stream()
-                .filter(line -> line.regionMatches(true, 0, prefix, 0, prefix.length()))
-                .map(line -> line.substring(prefix.length()).strip())
-                .findFirst();
     }
 
     /** Builds the request head. The probe's headers replace the default headers; an empty User-Agent or Accept value omits that header. */

@@ -1,36 +1,25 @@
-package io.kvorum.apiserver.proxy;
+package io.kvorum.http;
 
-import io.kvorum.http.Headers;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Locale;
-import java.util.Optional;
+import java.util.regex.Pattern;
 
-/** The body of an HTTP/1.1 response on a connection that is not reused. Closing it closes the connection. One thread reads it. */
+/** The body of an HTTP/1.1 response that is chunked or has a length. Closing it closes the connection. One thread reads it. */
 final class FramedBody extends InputStream {
     private static final int MAX_LINE_BYTES = 4096;
+    private static final Pattern DECIMAL = Pattern.compile("\\d{1,18}");
+    private static final Pattern HEXADECIMAL = Pattern.compile("0*\\p{XDigit}{1,15}");
 
     private final InputStream in;
     private boolean hasMoreChunks;
     /** The unread bytes of the current chunk, or of a body with a length. */
     private long remaining;
 
-    private FramedBody(InputStream in, boolean isChunked, long length) {
+    FramedBody(InputStream in, boolean isChunked, long length) {
         this.in = in;
         this.hasMoreChunks = isChunked;
         this.remaining = length;
-    }
-
-    static InputStream of(InputStream in, Headers headers) throws IOException {
-        if (headers.first("Transfer-Encoding")
-                .orElse("")
-                .toLowerCase(Locale.ROOT)
-                .contains("chunked")) {
-            return new FramedBody(in, true, 0);
-        }
-        Optional<String> length = headers.first("Content-Length");
-        return length.isPresent() ? new FramedBody(in, false, length(length.get(), 10)) : in;
     }
 
     @Override
@@ -48,6 +37,9 @@ final class FramedBody extends InputStream {
             String line = line(); // empty at the end of the previous chunk
             remaining = length((line.isEmpty() ? line() : line).split(";", 2)[0].strip(), 16);
             hasMoreChunks = remaining > 0;
+            if (!hasMoreChunks && !ResponseHead.readToEmptyLine(in, new StringBuilder())) { // skips the trailers
+                throw truncated();
+            }
         }
         if (remaining == 0) {
             return -1;
@@ -80,13 +72,17 @@ final class FramedBody extends InputStream {
 
     private static int requireData(int result) throws EOFException {
         if (result < 0) {
-            throw new EOFException("the connection closed before the response was complete");
+            throw truncated();
         }
         return result;
     }
 
-    private static long length(String digits, int radix) throws IOException {
-        if (!digits.matches(radix == 16 ? "\\p{XDigit}{1,15}" : "\\d{1,18}")) {
+    static EOFException truncated() {
+        return new EOFException("the connection closed before the response was complete");
+    }
+
+    static long length(String digits, int radix) throws IOException {
+        if (!(radix == 16 ? HEXADECIMAL : DECIMAL).matcher(digits).matches()) {
             throw new IOException("invalid length in the response: " + digits);
         }
         return Long.parseLong(digits, radix);
