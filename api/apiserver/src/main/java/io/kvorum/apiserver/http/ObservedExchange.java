@@ -1,22 +1,17 @@
 package io.kvorum.apiserver.http;
 
-import io.kvorum.http.ClientRequest;
 import io.kvorum.http.Exchange;
-import io.kvorum.http.Headers;
-import io.kvorum.http.QueryParameters;
+import io.kvorum.http.ForwardingExchange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** An exchange that records its response. Used by the responding thread. */
-public final class ObservedExchange implements Exchange {
-    private final Exchange inner;
+public final class ObservedExchange extends ForwardingExchange {
     private final List<Runnable> uponUpgrade = new ArrayList<>(2);
     private final List<Runnable> uponAnswer = new ArrayList<>(1);
     private final List<Runnable> uponFlush = new ArrayList<>(1);
@@ -27,7 +22,7 @@ public final class ObservedExchange implements Exchange {
     private IntPredicate copiedAnswers = any -> false;
 
     public ObservedExchange(Exchange inner) {
-        this.inner = inner;
+        super(inner);
     }
 
     /** Returns the response status, or 0 if none has been sent. */
@@ -68,7 +63,7 @@ public final class ObservedExchange implements Exchange {
 
     @Override
     public OutputStream respond(int newStatus) throws IOException {
-        OutputStream out = inner.respond(newStatus);
+        OutputStream out = super.respond(newStatus);
         status = newStatus;
         uponAnswer.forEach(Runnable::run);
         OutputStream copied = answered != null && copiedAnswers.test(newStatus) ? answered.of(out) : out;
@@ -77,7 +72,7 @@ public final class ObservedExchange implements Exchange {
 
     @Override
     public Duplex upgrade() throws IOException {
-        Duplex duplex = inner.upgrade();
+        Duplex duplex = super.upgrade();
         status = 101;
         uponUpgrade.forEach(Runnable::run);
         uponAnswer.forEach(Runnable::run);
@@ -85,68 +80,8 @@ public final class ObservedExchange implements Exchange {
     }
 
     @Override
-    public String method() {
-        return inner.method();
-    }
-
-    @Override
-    public String path() {
-        return inner.path();
-    }
-
-    @Override
-    public String rawPath() {
-        return inner.rawPath();
-    }
-
-    @Override
-    public String rawQuery() {
-        return inner.rawQuery();
-    }
-
-    @Override
-    public QueryParameters query() {
-        return inner.query();
-    }
-
-    @Override
-    public Headers requestHeaders() {
-        return inner.requestHeaders();
-    }
-
-    @Override
-    public List<X509Certificate> peerCertificates() {
-        return inner.peerCertificates();
-    }
-
-    @Override
-    public String remoteAddress() {
-        return inner.remoteAddress();
-    }
-
-    @Override
-    public Optional<ClientRequest> clientRequest() {
-        return inner.clientRequest();
-    }
-
-    @Override
     public InputStream body() throws IOException {
-        return sent == null ? inner.body() : sent.of(inner.body());
-    }
-
-    @Override
-    public InputStream largeBody(long limitBytes) throws IOException {
-        return inner.largeBody(limitBytes);
-    }
-
-    @Override
-    public Headers responseHeaders() {
-        return inner.responseHeaders();
-    }
-
-    @Override
-    public boolean isCommitted() {
-        return inner.isCommitted();
+        return sent == null ? super.body() : sent.of(super.body());
     }
 
     /** The response stream; counts its bytes and reports when the first ones are sent. */

@@ -3,6 +3,7 @@ package io.kvorum.certificates.revocation;
 import io.kvorum.http.ClientConnection;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
+import io.kvorum.http.ForwardingExchange;
 import io.kvorum.model.SubjectName;
 import io.kvorum.pki.revocation.NodeBinding;
 import io.kvorum.pki.revocation.RevokedNodes;
@@ -86,7 +87,12 @@ final class RevocationFilter {
                     .addKeyValue("address", client.address())
                     .log("rejected a client certificate because of a node revocation");
         }
-        next.handle(new ExchangeWithoutCertificate(exchange));
+        next.handle(new ForwardingExchange(exchange) {
+            @Override
+            public List<X509Certificate> peerCertificates() {
+                return List.of();
+            }
+        });
         if (owner.type() == Type.UNBOUND_SHARED) {
             // An upgraded agent presents its new certificate only on a new connection.
             exchange.connection().ifPresent(ClientConnection::abort);

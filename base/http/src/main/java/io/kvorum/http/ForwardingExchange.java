@@ -1,9 +1,5 @@
-package io.kvorum.certificates.revocation;
+package io.kvorum.http;
 
-import io.kvorum.http.ClientRequest;
-import io.kvorum.http.Exchange;
-import io.kvorum.http.Headers;
-import io.kvorum.http.QueryParameters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,11 +7,12 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 
-/** A request whose client certificate is ignored. Not thread-safe. */
-record ExchangeWithoutCertificate(Exchange inner) implements Exchange {
-    @Override
-    public List<X509Certificate> peerCertificates() {
-        return List.of();
+/** An exchange that passes every call to another one. A filter overrides the methods that it changes. Not thread-safe. */
+public class ForwardingExchange implements Exchange {
+    private final Exchange inner;
+
+    protected ForwardingExchange(Exchange inner) {
+        this.inner = inner;
     }
 
     @Override
@@ -49,6 +46,11 @@ record ExchangeWithoutCertificate(Exchange inner) implements Exchange {
     }
 
     @Override
+    public List<X509Certificate> peerCertificates() {
+        return inner.peerCertificates();
+    }
+
+    @Override
     public String remoteAddress() {
         return inner.remoteAddress();
     }
@@ -64,6 +66,11 @@ record ExchangeWithoutCertificate(Exchange inner) implements Exchange {
     }
 
     @Override
+    public InputStream largeBody(long limitBytes) throws IOException {
+        return inner.largeBody(limitBytes);
+    }
+
+    @Override
     public Headers responseHeaders() {
         return inner.responseHeaders();
     }
@@ -74,12 +81,12 @@ record ExchangeWithoutCertificate(Exchange inner) implements Exchange {
     }
 
     @Override
-    public Duplex upgrade() throws IOException {
-        return inner.upgrade();
+    public OutputStream respond(int status) throws IOException {
+        return inner.respond(status);
     }
 
     @Override
-    public OutputStream respond(int status) throws IOException {
-        return inner.respond(status);
+    public Duplex upgrade() throws IOException {
+        return inner.upgrade();
     }
 }
