@@ -109,6 +109,18 @@ class BannedCallsTest {
     }
 
     @Test
+    void yamlIsParsedOnlyByYamlReader() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.kvorum.apimachinery.codec")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("org\\.snakeyaml\\.engine\\.v2\\.(api\\.Load.*|api\\.lowlevel\\..*|composer\\..*|parser\\..*)")
+                .because("YamlDocuments has the limits and the rules for scalars")
+                .check(product);
+    }
+
+    @Test
     void onlyMainChangesTheDefaultSocketFactory() {
         noClasses()
                 .that()

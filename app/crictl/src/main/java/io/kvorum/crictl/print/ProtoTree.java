@@ -8,7 +8,6 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import io.kvorum.crictl.session.Failure;
 import java.util.Base64;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -77,76 +76,79 @@ public final class ProtoTree {
         };
     }
 
-    /** Fills a message from parsed JSON or YAML. Field names may be in snake_case or camelCase. */
-    public static void fill(Message.Builder builder, Map<?, ?> tree, String where) {
-        tree.forEach((key, value) -> {
-            String name = String.valueOf(key);
+    /** Fills a message from a tree whose scalars are strings. Field names may be in snake_case or camelCase. */
+    public static void fill(Message.Builder builder, JsonNode tree, String where) {
+        mapping(tree, where).forEachEntry((name, value) -> {
             FieldDescriptor field = builder.getDescriptorForType().getFields().stream()
                     .filter(each -> each.getName().equals(name)
                             || each.getJsonName().equals(name)
                             || each.getJsonName().toLowerCase(Locale.ROOT).equals(name.toLowerCase(Locale.ROOT)))
                     .findFirst()
                     .orElseThrow(() -> new Failure("%s: there is no field \"%s\"".formatted(where, name)));
-            if (value != null) {
+            if (!value.isNull()) {
                 set(builder, field, value, where + "." + name);
             }
         });
     }
 
-    private static void set(Message.Builder builder, FieldDescriptor field, Object value, String where) {
+    private static void set(Message.Builder builder, FieldDescriptor field, JsonNode value, String where) {
         if (field.isMapField()) {
-            mapping(value, where).forEach((key, each) -> {
+            mapping(value, where).forEachEntry((key, each) -> {
                 Message.Builder entry = builder.newBuilderForField(field);
-                entry.setField(field.getMessageType().findFieldByName("key"), String.valueOf(key));
-                entry.setField(field.getMessageType().findFieldByName("value"), String.valueOf(each));
+                entry.setField(field.getMessageType().findFieldByName("key"), key);
+                entry.setField(field.getMessageType().findFieldByName("value"), text(each));
                 builder.addRepeatedField(field, entry.build());
             });
         } else if (field.isRepeated()) {
-            if (!(value instanceof List<?> items)) {
+            if (!value.isArray()) {
                 throw new Failure("%s must be a list".formatted(where));
             }
-            items.forEach(each -> builder.addRepeatedField(field, scalar(builder, field, each, where)));
+            value.forEach(each -> builder.addRepeatedField(field, scalar(builder, field, each, where)));
         } else {
             builder.setField(field, scalar(builder, field, value, where));
         }
     }
 
-    private static Object scalar(Message.Builder builder, FieldDescriptor field, Object value, String where) {
+    private static Object scalar(Message.Builder builder, FieldDescriptor field, JsonNode value, String where) {
         try {
             return switch (field.getJavaType()) {
                 case MESSAGE -> {
                     Message.Builder inner = builder.newBuilderForField(field);
-                    fill(inner, mapping(value, where), where);
+                    fill(inner, value, where);
                     yield inner.build();
                 }
                 case ENUM -> enumeration(field, value, where);
-                case STRING -> String.valueOf(value);
-                case BOOLEAN -> Boolean.valueOf(String.valueOf(value));
-                case INT -> Integer.decode(String.valueOf(value));
-                case LONG -> Long.decode(String.valueOf(value));
-                case FLOAT -> Float.valueOf(String.valueOf(value));
-                case DOUBLE -> Double.valueOf(String.valueOf(value));
-                case BYTE_STRING -> ByteString.copyFrom(Base64.getDecoder().decode(String.valueOf(value)));
+                case STRING -> text(value);
+                case BOOLEAN -> Boolean.valueOf(text(value));
+                case INT -> Integer.decode(text(value));
+                case LONG -> Long.decode(text(value));
+                case FLOAT -> Float.valueOf(text(value));
+                case DOUBLE -> Double.valueOf(text(value));
+                case BYTE_STRING -> ByteString.copyFrom(Base64.getDecoder().decode(text(value)));
             };
         } catch (IllegalArgumentException malformed) {
-            throw new Failure("%s cannot be \"%s\"".formatted(where, value));
+            throw new Failure("%s cannot be \"%s\"".formatted(where, text(value)));
         }
     }
 
-    private static EnumValueDescriptor enumeration(FieldDescriptor field, Object value, String where) {
-        EnumValueDescriptor found = value instanceof Number number
-                ? field.getEnumType().findValueByNumber(number.intValue())
-                : field.getEnumType().findValueByName(String.valueOf(value));
+    private static EnumValueDescriptor enumeration(FieldDescriptor field, JsonNode value, String where) {
+        EnumValueDescriptor found = text(value).matches("\\d{1,9}")
+                ? field.getEnumType().findValueByNumber(Integer.parseInt(text(value)))
+                : field.getEnumType().findValueByName(text(value));
         if (found == null) {
-            throw new Failure("%s cannot be \"%s\"".formatted(where, value));
+            throw new Failure("%s cannot be \"%s\"".formatted(where, text(value)));
         }
         return found;
     }
 
-    private static Map<?, ?> mapping(Object value, String where) {
-        if (value instanceof Map<?, ?> map) {
-            return map;
+    private static String text(JsonNode value) {
+        return value.isString() ? value.asString() : value.toString();
+    }
+
+    private static JsonNode mapping(JsonNode value, String where) {
+        if (!value.isObject()) {
+            throw new Failure("%s must be a mapping".formatted(where));
         }
-        throw new Failure("%s must be a mapping".formatted(where));
+        return value;
     }
 }

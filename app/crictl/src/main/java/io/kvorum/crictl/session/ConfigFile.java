@@ -1,14 +1,12 @@
 package io.kvorum.crictl.session;
 
+import io.kvorum.apimachinery.codec.YamlDocuments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** The settings in {@code crictl.yaml}. Missing options have their default. Immutable. */
 public final class ConfigFile {
@@ -40,21 +38,16 @@ public final class ConfigFile {
     /** Reads the file; a missing file is empty. Unknown options are ignored. */
     public static ConfigFile read(Path file) {
         try {
-            Object tree = new Load(
-                            LoadSettings.builder().setLabel(file.toString()).build())
-                    .loadFromString(Files.readString(file));
             Map<String, String> values = new LinkedHashMap<>(DEFAULTS);
-            if (tree instanceof Map<?, ?> settings) {
-                settings.forEach((key, value) -> {
-                    if (value != null) {
-                        values.put(String.valueOf(key), String.valueOf(value));
-                    }
-                });
-            }
+            YamlDocuments.readSettings(Files.readString(file)).forEachEntry((key, value) -> {
+                if (!value.isNull()) {
+                    values.put(key, value.isString() ? value.asString() : value.toString());
+                }
+            });
             return new ConfigFile(values);
         } catch (NoSuchFileException absent) {
             return empty();
-        } catch (IOException | YamlEngineException | NumberFormatException failure) {
+        } catch (IOException | IllegalArgumentException failure) {
             throw new Failure("cannot read the configuration %s: %s".formatted(file, failure.getMessage()));
         }
     }

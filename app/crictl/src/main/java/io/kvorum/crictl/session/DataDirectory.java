@@ -1,12 +1,10 @@
 package io.kvorum.crictl.session;
 
+import io.kvorum.apimachinery.codec.YamlDocuments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** Finds this node's data directory, by default {@code /var/lib/rancher/k3s}. */
 public final class DataDirectory {
@@ -27,13 +25,11 @@ public final class DataDirectory {
     static Path configured(Path config) {
         try {
             String text = Files.readString(config);
-            if (text.contains("data-dir")
-                    && new Load(LoadSettings.builder().build()).loadFromString(text) instanceof Map<?, ?> settings
-                    && settings.get("data-dir") instanceof String directory) {
-                return Path.of(directory);
-            }
-            return USUAL;
-        } catch (IOException | YamlEngineException | NumberFormatException unreadable) {
+            String directory = text.contains("data-dir")
+                    ? YamlDocuments.readSettings(text, _ -> {}).path("data-dir").asString("")
+                    : "";
+            return directory.isEmpty() ? USUAL : Path.of(directory);
+        } catch (IOException | IllegalArgumentException unreadable) {
             return USUAL;
         }
     }

@@ -1,24 +1,14 @@
 package io.kvorum.server.config;
 
+import io.kvorum.apimachinery.codec.YamlDocuments;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.nodes.MappingNode;
-import org.snakeyaml.engine.v2.nodes.Node;
-import org.snakeyaml.engine.v2.nodes.NodeTuple;
-import org.snakeyaml.engine.v2.nodes.ScalarNode;
-import org.snakeyaml.engine.v2.nodes.SequenceNode;
-import org.snakeyaml.engine.v2.nodes.Tag;
-import org.snakeyaml.engine.v2.schema.CoreSchema;
+import tools.jackson.databind.JsonNode;
 
 /** Reads one YAML configuration file. Values stay strings as typed, so the token {@code 12e4567} is not parsed as a number. */
 final class ConfigurationDocument {
@@ -38,54 +28,29 @@ final class ConfigurationDocument {
      * @throws ConfigurationProblems if the file is not a YAML mapping
      * @throws IOException if the file cannot be read
      */
-    Map<String, Node> entries() throws IOException {
+    Map<String, JsonNode> entries() throws IOException {
         if (Files.size(file) > LIMIT_BYTES) {
             throw wrong("%s is larger than %d bytes".formatted(file, LIMIT_BYTES));
         }
-        return switch (compose(text()).orElse(null)) {
-            case null -> Map.of();
-            case ScalarNode scalar when isNull(scalar) -> Map.of();
-            case MappingNode mapping -> entries(mapping);
-            default -> throw wrong("%s must contain keys and values, such as \"token: secret\"".formatted(file));
-        };
+        JsonNode root = read();
+        if (!root.isObject() && !root.isNull()) {
+            throw wrong("%s must contain keys and values, such as \"token: secret\"".formatted(file));
+        }
+        Map<String, JsonNode> entries = new LinkedHashMap<>();
+        root.forEachEntry(entries::put);
+        return entries;
     }
 
-    private String text() throws IOException {
+    private JsonNode read() throws IOException {
         try {
-            return Files.readString(file);
+            return YamlDocuments.readSettings(
+                    Files.readString(file),
+                    key -> warnings.add("%s: %s is set more than once; using the last value".formatted(file, key)));
         } catch (CharacterCodingException e) {
             throw wrong("%s is not UTF-8 text; save it in that encoding".formatted(file));
+        } catch (IllegalArgumentException e) {
+            throw wrong("%s is not valid YAML: %s".formatted(file, e.getMessage()));
         }
-    }
-
-    private Optional<Node> compose(String text) {
-        var settings = LoadSettings.builder()
-                .setLabel(file.toString())
-                .setSchema(new CoreSchema())
-                .build();
-        try {
-            return new Compose(settings).composeString(text);
-        } catch (YamlEngineException | NumberFormatException e) {
-            // The indented lines quote the file, which may contain a token.
-            String reason = String.valueOf(e.getMessage())
-                    .replaceAll("(?m)^ {4}.*$", "")
-                    .strip()
-                    .replaceAll("\\s+", " ");
-            throw wrong("%s is not valid YAML: %s".formatted(file, reason));
-        }
-    }
-
-    private Map<String, Node> entries(MappingNode mapping) {
-        Map<String, Node> entries = new LinkedHashMap<>();
-        for (NodeTuple tuple : mapping.getValue()) {
-            if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
-                throw wrong("%s: a key must be the name of a setting".formatted(file));
-            }
-            if (entries.put(key.getValue(), tuple.getValueNode()) != null) {
-                warnings.add("%s: %s is set more than once; using the last value".formatted(file, key.getValue()));
-            }
-        }
-        return entries;
     }
 
     /**
@@ -93,22 +58,12 @@ final class ConfigurationDocument {
      *
      * @throws ConfigurationProblems if the value contains a mapping
      */
-    List<String> texts(String key, Node value) {
-        List<Node> items = value instanceof SequenceNode list ? list.getValue() : List.of(value);
-        List<String> texts = new ArrayList<>();
-        for (Node item : items) {
-            if (!(item instanceof ScalarNode scalar)) {
-                throw wrong("%s: %s must be a string or a list of strings".formatted(file, key));
-            }
-            if (!isNull(scalar)) {
-                texts.add(scalar.getValue());
-            }
+    List<String> texts(String key, JsonNode value) {
+        List<JsonNode> items = value.isArray() ? value.valueStream().toList() : List.of(value);
+        if (items.stream().anyMatch(JsonNode::isContainer)) {
+            throw wrong("%s: %s must be a string or a list of strings".formatted(file, key));
         }
-        return texts;
-    }
-
-    private static boolean isNull(ScalarNode scalar) {
-        return scalar.getTag().equals(Tag.NULL);
+        return items.stream().filter(JsonNode::isString).map(JsonNode::asString).toList();
     }
 
     private static ConfigurationProblems wrong(String problem) {

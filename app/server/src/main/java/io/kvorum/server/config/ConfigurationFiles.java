@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.snakeyaml.engine.v2.nodes.Node;
+import tools.jackson.databind.JsonNode;
 
 /** Reads {@code config.yaml}, then {@code config.yaml.d/*.yaml} in name order. Later files override earlier ones. */
 public final class ConfigurationFiles {
@@ -95,7 +95,7 @@ public final class ConfigurationFiles {
             }
         }
 
-        private void add(Path file, ConfigurationDocument document, String key, Node value) {
+        private void add(Path file, ConfigurationDocument document, String key, JsonNode value) {
             boolean appends = key.endsWith("+");
             String name = appends ? key.substring(0, key.length() - 1) : key;
             Option<?> option = table.find(name).orElse(null);

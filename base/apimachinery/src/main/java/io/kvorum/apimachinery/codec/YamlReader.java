@@ -36,8 +36,8 @@ final class YamlReader {
      */
     Document read(byte[] yaml) {
         try {
-            Composer composer = composer(yaml);
-            return composer.hasNext() ? document(composer.next()) : new Document(NODES.nullNode(), List.of());
+            Composer composer = composer(new String(yaml, StandardCharsets.UTF_8));
+            return composer.hasNext() ? document(composer.next(), false) : new Document(NODES.nullNode(), List.of());
         } catch (YamlEngineException | NumberFormatException e) {
             throw unreadable(e);
         }
@@ -51,8 +51,8 @@ final class YamlReader {
     List<Document> readAll(byte[] yaml) {
         List<Document> documents = new ArrayList<>();
         try {
-            for (Composer composer = composer(yaml); composer.hasNext(); ) {
-                Document document = document(composer.next());
+            for (Composer composer = composer(new String(yaml, StandardCharsets.UTF_8)); composer.hasNext(); ) {
+                Document document = document(composer.next(), false);
                 if (!document.root().isNull()) {
                     documents.add(document);
                 }
@@ -63,8 +63,9 @@ final class YamlReader {
         }
     }
 
-    private Document document(Node root) {
-        Conversion conversion = new Conversion(limits);
+    /** @param keepsText true if scalars other than null stay strings as typed */
+    Document document(Node root, boolean keepsText) {
+        Conversion conversion = new Conversion(limits, keepsText);
         return new Document(conversion.value(root, DocumentPath.ROOT, 0), conversion.duplicates);
     }
 
@@ -74,26 +75,28 @@ final class YamlReader {
         return new Document.Unreadable("error converting YAML to JSON: " + reason);
     }
 
-    private Composer composer(byte[] yaml) {
+    Composer composer(String yaml) {
         LoadSettings settings = LoadSettings.builder()
                 .setSchema(new CoreSchema())
                 .setAllowDuplicateKeys(true)
                 .setCodePointLimit(limits.maxBytes())
                 // The reader copies a whole scalar for each buffer that it spans.
-                .setBufferSize(Math.max(1024, yaml.length / 8))
+                .setBufferSize(Math.max(1024, yaml.length() / 8))
                 .build();
-        var reader = new StreamReader(settings, new String(yaml, StandardCharsets.UTF_8));
+        var reader = new StreamReader(settings, yaml);
         return new Composer(settings, new BoundedYamlParser(new ParserImpl(settings, reader), limits));
     }
 
     /** Converts one document. Counts the values again, because each alias repeats the values of its target. */
     private static final class Conversion {
         private final Limits limits;
+        private final boolean keepsText;
         private final List<String> duplicates = new ArrayList<>();
         private int values;
         private long chars;
 
-        Conversion(Limits limits) {
+        Conversion(Limits limits, boolean keepsText) {
+            this.keepsText = keepsText;
             this.limits = limits;
         }
 
@@ -107,7 +110,7 @@ final class YamlReader {
             return switch (node) {
                 case MappingNode mapping -> object(mapping, at, depth);
                 case SequenceNode sequence -> array(sequence, at, depth);
-                case ScalarNode scalar -> YamlScalars.value(scalar);
+                case ScalarNode scalar -> keepsText ? YamlScalars.text(scalar) : YamlScalars.value(scalar);
                 default ->
                     throw new Document.Unreadable("error converting YAML to JSON: unexpected " + node.getNodeType());
             };
@@ -119,7 +122,7 @@ final class YamlReader {
                 if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
                     throw new Document.Unreadable("error converting YAML to JSON: a key is not a plain value");
                 }
-                String name = YamlScalars.key(key);
+                String name = keepsText ? key.getValue() : YamlScalars.key(key);
                 DocumentPath here = at.field(name);
                 chars += key.getValue().length();
                 if (object.has(name) && duplicates.size() < Limits.MAX_REPORTED_FIELDS) {

@@ -55,6 +55,11 @@ final class YamlScalars {
         return value;
     }
 
+    /** Returns the scalar as typed, unless it is null. */
+    static JsonNode text(ScalarNode scalar) {
+        return scalar.getTag().equals(Tag.NULL) ? NODES.nullNode() : NODES.stringNode(scalar.getValue());
+    }
+
     /** A key is resolved like a value and then written as text, so {@code on} becomes {@code true}. */
     static String key(ScalarNode scalar) {
         JsonNode key = value(scalar);

@@ -3,8 +3,11 @@ package io.kvorum.apimachinery.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class YamlDocumentsTest {
     @Test
@@ -33,5 +36,37 @@ final class YamlDocumentsTest {
         assertThatThrownBy(() -> YamlDocuments.read("a: [1\nb: 2"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("line 2");
+    }
+
+    @Test
+    void settingsKeepTheirScalarsAsTyped() {
+        assertThat(YamlDocuments.readSettings("{token: 0123, on: yes, size: 12e4567, none: ~, text: 'null'}"))
+                .hasToString("{\"token\":\"0123\",\"on\":\"yes\",\"size\":\"12e4567\",\"none\":null,\"text\":\"null\"}");
+        assertThat(YamlDocuments.readSettings("# nothing").isNull()).isTrue();
+    }
+
+    @Test
+    void aDuplicateSettingIsRejectedOrReported() {
+        List<String> duplicates = new ArrayList<>();
+
+        assertThat(YamlDocuments.readSettings("a: 1\na: 2", duplicates::add).path("a").asString()).isEqualTo("2");
+        assertThat(duplicates).containsExactly("a");
+        assertThatThrownBy(() -> YamlDocuments.readSettings("a: 1\na: 2")).hasMessage("found duplicate key a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "token: \"hunter2",
+                "token: hunter2\n---\na: b",
+                "token: &a [hunter2, *a]",
+                "a: &a {<<: *a, token: [hunter2, *a]}",
+                "{[hunter2]: a}",
+                "token: \"hunter2\\UFFFFFFFF\""
+            })
+    void invalidSettingsAreRejectedWithoutQuotingThem(String yaml) {
+        assertThatThrownBy(() -> YamlDocuments.readSettings(yaml))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageNotContaining("hunter2");
     }
 }

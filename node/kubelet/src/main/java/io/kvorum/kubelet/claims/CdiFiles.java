@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.claims;
 
+import io.kvorum.apimachinery.codec.YamlDocuments;
 import io.kvorum.cri.runtime.ContainerConfig;
 import io.kvorum.cri.runtime.Device;
 import io.kvorum.cri.runtime.KeyValue;
@@ -18,12 +19,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Reads Container Device Interface (CDI) spec files. The kubelet does this itself because containerd supports CDI only from 1.7.
@@ -33,7 +30,6 @@ import tools.jackson.databind.ObjectMapper;
  */
 record CdiFiles(List<Path> directories) {
     private static final Logger LOG = LoggerFactory.getLogger(CdiFiles.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
     /** The container edits that CRI cannot express. */
     private static final List<String> BEYOND_REACH = List.of("hooks", "netDevices", "intelRdt");
     /** The supported mount types. Only bind mounts are supported, because the runtime creates no file systems for a container. */
@@ -94,13 +90,12 @@ record CdiFiles(List<Path> directories) {
      */
     private static JsonNode read(Path file) throws IOException {
         try {
-            Object content = new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file));
-            return JSON.valueToTree(content);
-        } catch (YamlEngineException | NumberFormatException | JacksonException | CharacterCodingException malformed) {
+            return YamlDocuments.readSettings(Files.readString(file));
+        } catch (IllegalArgumentException | CharacterCodingException malformed) {
             LOG.atWarn().addKeyValue("file", file).setCause(malformed).log("failed to read a CDI spec file");
-            return JSON.createObjectNode();
+            return MissingNode.getInstance();
         } catch (NoSuchFileException gone) {
-            return JSON.createObjectNode();
+            return MissingNode.getInstance();
         }
     }
 

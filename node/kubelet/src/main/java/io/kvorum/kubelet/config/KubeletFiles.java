@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.config;
 
+import io.kvorum.apimachinery.codec.YamlDocuments;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.argument.ArgumentValues;
 import io.kvorum.model.argument.ValueCheck;
@@ -15,9 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Converts KubeletConfiguration files to the equivalent flags: the file named by {@code --kubelet-arg=config}, then the files in
@@ -140,13 +139,13 @@ public final class KubeletFiles {
     private static Map<String, Object> read(Path file) {
         try {
             Map<String, Object> settings = new TreeMap<>();
-            switch (new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file))) {
+            switch (JsonMapper.shared().treeToValue(YamlDocuments.readSettings(Files.readString(file)), Object.class)) {
                 case null -> {}
                 case Map<?, ?> found -> collect("", found, settings);
                 default -> throw new OperatorError(file + " must contain a KubeletConfiguration");
             }
             return settings;
-        } catch (IOException | YamlEngineException | NumberFormatException e) {
+        } catch (IOException | IllegalArgumentException e) {
             throw new OperatorError(
                     "cannot read the kubelet configuration in %s: %s".formatted(file, e.getMessage()), e);
         }

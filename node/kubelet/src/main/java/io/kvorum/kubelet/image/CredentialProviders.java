@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.image;
 
+import io.kvorum.apimachinery.codec.YamlDocuments;
 import io.kvorum.cri.runtime.AuthConfig;
 import io.kvorum.files.Directories;
 import java.io.IOException;
@@ -7,18 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 
 /** The image credential provider plugins of a CredentialProviderConfig. Thread-safe. */
 public final class CredentialProviders {
     public static final CredentialProviders NONE = new CredentialProviders(List.of());
 
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final List<CredentialProvider> providers;
 
@@ -36,8 +31,7 @@ public final class CredentialProviders {
         List<CredentialProvider> providers = new ArrayList<>();
         try {
             for (Path file : files(configuration)) {
-                Object yaml = new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file));
-                JsonNode document = JSON.valueToTree(yaml);
+                JsonNode document = document(file);
                 if (!document.path("kind").asString("").equals("CredentialProviderConfig")
                         || document.path("providers").isEmpty()) {
                     throw new IllegalArgumentException(
@@ -47,10 +41,16 @@ public final class CredentialProviders {
             }
         } catch (IOException failure) {
             throw new IllegalArgumentException("cannot read %s: %s".formatted(configuration, failure), failure);
-        } catch (YamlEngineException | JacksonException _) {
-            throw new IllegalArgumentException(configuration + " is not valid YAML");
         }
         return new CredentialProviders(List.copyOf(providers));
+    }
+
+    private static JsonNode document(Path file) throws IOException {
+        try {
+            return YamlDocuments.readSettings(Files.readString(file));
+        } catch (IllegalArgumentException _) {
+            throw new IllegalArgumentException(file + " is not valid YAML");
+        }
     }
 
     /** @throws IllegalArgumentException if a configuration that the administrator has named is missing or invalid */

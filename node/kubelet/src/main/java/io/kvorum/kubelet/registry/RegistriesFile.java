@@ -1,6 +1,7 @@
 package io.kvorum.kubelet.registry;
 
 import com.google.re2j.PatternSyntaxException;
+import io.kvorum.apimachinery.codec.YamlDocuments;
 import io.kvorum.kubelet.registry.Registries.Access;
 import io.kvorum.kubelet.registry.Registries.ClientCertificate;
 import io.kvorum.kubelet.registry.Registries.Credentials;
@@ -20,9 +21,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Compose;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
  * Parses {@code mirrors} and {@code configs} in K3s's {@code registries.yaml}. Invalid entries are reported and ignored, so that the
@@ -69,25 +67,26 @@ public final class RegistriesFile {
             return new Reading(Registries.NONE, List.of());
         } catch (IOException e) {
             warnings.add("is ignored: it cannot be read: " + e.getMessage());
-        } catch (YamlEngineException | NumberFormatException e) {
-            String reason = String.valueOf(e.getMessage()).strip().replaceAll("\\s+", " ");
-            warnings.add("is ignored: it is not valid YAML: " + reason);
         }
         List<String> told = warnings.stream().map(each -> file + " " + each).toList();
         return new Reading(new Registries(mirrors, access, rewrites), told);
     }
 
     private void document(String text) {
-        LoadSettings settings = LoadSettings.builder().setLabel("the file").build();
-        new Compose(settings).composeString(text).map(YamlField::root).ifPresent(root -> {
-            for (YamlField section : fields(root)) {
-                switch (section.name()) {
-                    case "mirrors" -> named(section, false).forEach(this::mirror);
-                    case "configs" -> named(section, true).forEach(this::config);
-                    default -> warn(section, "is unknown and is ignored");
-                }
+        Optional<YamlField> root;
+        try {
+            root = YamlDocuments.compose(text).map(YamlField::root);
+        } catch (IllegalArgumentException e) {
+            warnings.add("is ignored: it is not valid YAML: " + e.getMessage());
+            return;
+        }
+        for (YamlField section : root.map(this::fields).orElse(List.of())) {
+            switch (section.name()) {
+                case "mirrors" -> named(section, false).forEach(this::mirror);
+                case "configs" -> named(section, true).forEach(this::config);
+                default -> warn(section, "is unknown and is ignored");
             }
-        });
+        }
     }
 
     private List<YamlField> fields(YamlField parent) {

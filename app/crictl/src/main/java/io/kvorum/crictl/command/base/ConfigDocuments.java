@@ -1,6 +1,7 @@
 package io.kvorum.crictl.command.base;
 
 import com.google.protobuf.Message;
+import io.kvorum.apimachinery.codec.YamlDocuments;
 import io.kvorum.cri.runtime.ContainerConfig;
 import io.kvorum.cri.runtime.PodSandboxConfig;
 import io.kvorum.crictl.print.ProtoTree;
@@ -8,11 +9,7 @@ import io.kvorum.crictl.session.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.UUID;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** Reads pod and container configuration files in JSON or YAML. */
 public final class ConfigDocuments {
@@ -46,12 +43,8 @@ public final class ConfigDocuments {
     private static void fill(Message.Builder config, Path file) {
         Subcommand.demand(Files.exists(file), "config at %s not found".formatted(file));
         try {
-            Object tree = new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file));
-            if (!(tree instanceof Map<?, ?> fields)) {
-                throw new Failure("%s must be a mapping".formatted(file));
-            }
-            ProtoTree.fill(config, fields, file.toString());
-        } catch (IOException | YamlEngineException | NumberFormatException failure) {
+            ProtoTree.fill(config, YamlDocuments.readSettings(Files.readString(file)), file.toString());
+        } catch (IOException | IllegalArgumentException failure) {
             throw new Failure("%s cannot be read: %s".formatted(file, failure.getMessage()));
         }
     }
