@@ -4,14 +4,13 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.kvorum.client.volume.VolumeAnnotations;
+import io.kvorum.model.GoTemplate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The StorageClass parameter {@code pathPattern}, which derives a volume's directory from its claim, such as {@code {{ .PVC.Namespace
@@ -21,10 +20,6 @@ import java.util.stream.Collectors;
  */
 record PathPattern(String text, boolean mayBeginOtherwise) {
     private static final String UNSAFE = "allowUnsafePathPattern";
-    private static final Pattern ACTION =
-            Pattern.compile("(\\s*\\{\\{-\\s|\\{\\{)(.*?)(\\s-}}\\s*|}})", Pattern.DOTALL);
-    private static final Pattern ENTRY = Pattern.compile(
-            "\\.PVC\\.(Labels|Annotations)\\.(\\w+)|index\\s+\\.PVC\\.(Labels|Annotations)\\s+[\"`]([^\"`\\\\]+)[\"`]");
 
     static Optional<PathPattern> of(StorageClass storageClass) {
         Map<String, String> parameters =
@@ -44,13 +39,7 @@ record PathPattern(String text, boolean mayBeginOtherwise) {
      */
     String directory(String volume, PersistentVolumeClaim claim) {
         ObjectMeta metadata = claim.getMetadata();
-        String plain = ACTION.matcher(text).replaceAll("");
-        if (plain.contains("{{") || plain.contains("}}")) {
-            throw rejected("its braces do not match");
-        }
-        String written = ACTION.matcher(text)
-                .replaceAll(
-                        action -> Matcher.quoteReplacement(value(action.group(2).strip(), volume, metadata)));
+        String written = render(volume, metadata);
         List<String> names = Arrays.stream(written.split("/"))
                 .filter(name -> !name.isEmpty() && !name.equals("."))
                 .toList();
@@ -64,32 +53,32 @@ record PathPattern(String text, boolean mayBeginOtherwise) {
                             + "directory")
                     .formatted(written, UNSAFE));
         }
-        return names.stream().collect(Collectors.joining("/"));
+        return String.join("/", names);
     }
 
-    private String value(String action, String volume, ObjectMeta claim) {
-        return switch (action) {
-            case ".PVName" -> volume;
-            case ".PVC.Namespace" -> claim.getNamespace();
-            case ".PVC.Name" -> claim.getName();
-            case ".PVC.UID" -> claim.getUid();
-            default -> entry(action, claim);
+    private String render(String volume, ObjectMeta claim) {
+        GoTemplate.Fields pvc = name -> switch (name) {
+            case "Namespace" -> claim.getNamespace();
+            case "Name" -> claim.getName();
+            case "UID" -> claim.getUid();
+            case "Labels" -> entries(claim.getLabels());
+            case "Annotations" -> entries(claim.getAnnotations());
+            default -> null;
         };
+        if (text.split("\\{\\{", -1).length != text.split("}}", -1).length) {
+            throw rejected("its braces do not match");
+        }
+        try {
+            Map<String, Object> fields = Map.of("PVName", volume, "PVC", pvc);
+            return GoTemplate.renderValues(text, (GoTemplate.Fields) fields::get);
+        } catch (IllegalArgumentException invalid) {
+            throw rejected(invalid.getMessage() + "; use .PVName, .PVC.Namespace, .PVC.Name, .PVC.Labels or .PVC.Annotations");
+        }
     }
 
-    /** Returns the entry of the claim's metadata that the template action selects. A missing entry is empty, as in Go. */
-    private String entry(String action, ObjectMeta claim) {
-        Matcher entry = ENTRY.matcher(action);
-        if (!entry.matches()) {
-            throw rejected(
-                    "unknown field \"%s\"; use .PVName, .PVC.Namespace, .PVC.Name, .PVC.Labels or .PVC.Annotations"
-                            .formatted(action));
-        }
-        boolean isField = entry.group(1) != null;
-        String map = isField ? entry.group(1) : entry.group(3);
-        String key = isField ? entry.group(2) : entry.group(4);
-        Map<String, String> entries = map.equals("Labels") ? claim.getLabels() : claim.getAnnotations();
-        return Optional.ofNullable(entries).map(found -> found.get(key)).orElse("");
+    /** A missing entry is empty, as in Go. */
+    private static GoTemplate.Fields entries(@Nullable Map<String, String> entries) {
+        return key -> entries == null ? "" : entries.getOrDefault(key, "");
     }
 
     private IllegalStateException rejected(String why) {

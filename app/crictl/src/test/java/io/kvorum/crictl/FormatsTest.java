@@ -243,7 +243,7 @@ class FormatsTest {
                 .isEqualTo("web: 42\n");
         assertThat(player.run("inspect", "-o", "go-template", "--template", "{{.status.nmae}}", WEB)
                         .err())
-                .contains(".status.nmae does not exist");
+                .contains("nmae is not defined");
         assertThat(player.run("inspect", "-o", "go-template", "--template", "{{json .status}}", WEB)
                         .err())
                 .contains("use --output json and jq");

@@ -5,6 +5,7 @@ import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.registry.Registries;
 import io.kvorum.kubelet.registry.RegistryHosts;
+import io.kvorum.model.GoTemplate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -96,7 +97,8 @@ public record ContainerdTemplate(String text, boolean isVersion3, SortedMap<Stri
         GoTemplate.render(
                 text,
                 TemplateVariables.of(defaults, AlternativeRuntimes.toVariable(name -> Optional.of(Path.of(name)))),
-                "");
+                "",
+                TemplateVariables.FUNCTIONS);
     }
 
     /**
@@ -144,7 +146,7 @@ public record ContainerdTemplate(String text, boolean isVersion3, SortedMap<Stri
         }
         try {
             String rendered = GoTemplate.render(
-                    text, TemplateVariables.of(settings, AlternativeRuntimes.toVariable(programs)), base);
+                    text, TemplateVariables.of(settings, AlternativeRuntimes.toVariable(programs)), base, TemplateVariables.FUNCTIONS);
             return comments + withVersion(rendered);
         } catch (IllegalArgumentException invalid) {
             throw new ContainerdUnavailable(

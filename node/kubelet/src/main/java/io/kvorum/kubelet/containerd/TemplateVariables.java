@@ -7,9 +7,15 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The variables of a containerd template, under K3s's names. Pure. */
 final class TemplateVariables {
+    /** The functions that K3s adds. Its {@code deschemify} changes only Windows paths. */
+    static final Map<String, UnaryOperator<Object>> FUNCTIONS =
+            Map.of("toJson", value -> JsonMapper.shared().writeValueAsString(value), "deschemify", value -> value);
+
     private TemplateVariables() {}
 
     /** @param runtimes the detected {@link AlternativeRuntimes} */

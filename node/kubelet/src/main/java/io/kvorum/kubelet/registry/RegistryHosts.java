@@ -1,5 +1,7 @@
 package io.kvorum.kubelet.registry;
 
+import static io.kvorum.model.GoTemplate.quoted;
+
 import io.kvorum.cri.runtime.AuthConfig;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
@@ -286,20 +288,5 @@ public final class RegistryHosts {
 
     private static Optional<String> given(String word) {
         return Optional.of(word).filter(text -> !text.isEmpty());
-    }
-
-    /** A TOML basic string, with control characters escaped. */
-    public static String quoted(Object value) {
-        StringBuilder text = new StringBuilder("\"");
-        value.toString().chars().forEach(each -> {
-            if (each == '"' || each == '\\') {
-                text.append('\\').append((char) each);
-            } else if (each < ' ' || each == 0x7f) {
-                text.append("\\u%04x".formatted(each));
-            } else {
-                text.append((char) each);
-            }
-        });
-        return text.append('"').toString();
     }
 }

@@ -2,6 +2,7 @@ package io.kvorum.network.dns;
 
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
+import io.kvorum.model.GoTemplate;
 import io.kvorum.network.dns.ZoneAnswer.Found;
 import io.kvorum.network.dns.ZoneAnswer.NoData;
 import io.kvorum.network.dns.ZoneAnswer.NoName;
@@ -32,8 +33,6 @@ import org.xbill.DNS.Type;
 record RecordTemplate(
         int type, List<Name> zones, List<Pattern> patterns, List<String> answers, int code, boolean fallsThrough)
         implements CustomNames {
-    private static final java.util.regex.Pattern EXPRESSION = java.util.regex.Pattern.compile(
-            "\\{\\{\\s*(\\.Name|\\.Zone|\\.Type|\\.Class|\\.Group\\.\\w+|index \\.Match \\d+)\\s*}}");
     private static final long USUAL_TTL_SECONDS = 3600;
 
     RecordTemplate {
@@ -41,10 +40,13 @@ record RecordTemplate(
         patterns = List.copyOf(patterns);
         answers = List.copyOf(answers);
         for (String answer : answers) {
-            if (EXPRESSION.matcher(answer).replaceAll("").contains("{{")) {
+            try {
+                GoTemplate.renderValues(answer, fields(Name.root, Name.root, type, _ -> ""));
+            } catch (IllegalArgumentException invalid) {
                 throw new IllegalArgumentException(
                         "answers may contain {{ .Name }}, {{ .Zone }}, {{ .Group.x }} and {{ index .Match 1 }}, not "
-                                + answer);
+                                + answer,
+                        invalid);
             }
         }
     }
@@ -72,16 +74,7 @@ record RecordTemplate(
     private ZoneAnswer records(Name name, Name zone, int asked, Matcher match) {
         List<Record> records = new ArrayList<>();
         for (String answer : answers) {
-            String line = EXPRESSION
-                    .matcher(answer)
-                    .replaceAll(part -> java.util.regex.Matcher.quoteReplacement(
-                            switch (part.group(1)) {
-                                case ".Name" -> name.canonicalize().toString();
-                                case ".Zone" -> zone.toString();
-                                case ".Type" -> Type.string(asked);
-                                case ".Class" -> "IN";
-                                default -> matched(match, part.group(1));
-                            }));
+            String line = GoTemplate.renderValues(answer, fields(name, zone, asked, group -> matched(match, group)));
             try (var file = new Master(
                     new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8)), Name.root, USUAL_TTL_SECONDS)) {
                 Optional.ofNullable(file.nextRecord()).ifPresent(records::add);
@@ -95,9 +88,19 @@ record RecordTemplate(
         return records.isEmpty() ? new NoData() : new Found(records, List.of());
     }
 
+    private static GoTemplate.Fields fields(Name name, Name zone, int type, GoTemplate.Fields groups) {
+        return field -> switch (field) {
+            case "Name" -> name.canonicalize().toString();
+            case "Zone" -> zone.toString();
+            case "Type" -> Type.string(type);
+            case "Class" -> "IN";
+            case "Group", "Match" -> groups;
+            default -> null;
+        };
+    }
+
     /** The text of the capture group that {@code .Group.x} or {@code index .Match 1} refers to. */
-    private static String matched(Matcher match, String expression) {
-        String group = expression.substring(Math.max(expression.lastIndexOf('.'), expression.lastIndexOf(' ')) + 1);
+    private static String matched(Matcher match, String group) {
         try {
             String text =
                     Character.isDigit(group.charAt(0)) ? match.group(Integer.parseInt(group)) : match.group(group);

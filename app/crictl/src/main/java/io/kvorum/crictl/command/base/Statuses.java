@@ -2,16 +2,18 @@ package io.kvorum.crictl.command.base;
 
 import com.google.protobuf.MessageOrBuilder;
 import io.kvorum.crictl.print.Documents;
-import io.kvorum.crictl.print.FieldTemplate;
 import io.kvorum.crictl.print.HumanText;
 import io.kvorum.crictl.print.Output;
 import io.kvorum.crictl.print.ProtoTree;
+import io.kvorum.crictl.session.Failure;
+import io.kvorum.model.GoTemplate;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -34,8 +36,21 @@ public final class Statuses {
         documents.add(document);
     }
 
-    void print(FieldTemplate template, PrintStream out) {
-        documents.forEach(each -> out.println(template.render(each)));
+    void print(String template, PrintStream out) {
+        try {
+            documents.forEach(each -> out.println(GoTemplate.renderValues(template, templateValue(each))));
+        } catch (IllegalArgumentException invalid) {
+            throw new Failure("invalid template: %s; the bundled crictl supports only fields, as in {{.info.pid}}: use --output json and jq"
+                    .formatted(invalid.getMessage()));
+        }
+    }
+
+    private static Object templateValue(JsonNode node) {
+        GoTemplate.Fields fields = name -> {
+            JsonNode field = node.at("/" + name.replace("~", "~0").replace("/", "~1"));
+            return field.isMissingNode() ? null : templateValue(field);
+        };
+        return node.isContainer() ? fields : node.asString();
     }
 
     void print(Output format, PrintStream out) {

@@ -1,6 +1,5 @@
 package io.kvorum.crictl.command.base;
 
-import io.kvorum.crictl.print.FieldTemplate;
 import io.kvorum.crictl.print.Output;
 import java.io.PrintStream;
 import picocli.CommandLine.Option;
@@ -21,7 +20,7 @@ public final class TemplateFlag {
 
     public void print(Statuses statuses, Output format, PrintStream out) {
         if (format == Output.TEMPLATE) {
-            statuses.print(new FieldTemplate(template), out);
+            statuses.print(template, out);
         } else {
             statuses.print(format, out);
         }

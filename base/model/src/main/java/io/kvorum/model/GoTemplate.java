@@ -1,6 +1,6 @@
-package io.kvorum.kubelet.containerd;
+package io.kvorum.model;
 
-import io.kvorum.kubelet.registry.RegistryHosts;
+import java.math.BigDecimal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -11,25 +11,33 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.ObjectMapper;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Interprets the part of Go's template language that containerd templates use: {@code if}, {@code with}, {@code range}, {@code define},
- * {@code template}, variables, pipelines and a few functions. Values are strings, booleans, integers, lists and maps; an empty map stands
- * for nil. Not thread-safe.
+ * Interprets a part of Go's template language: {@code if}, {@code with}, {@code range}, {@code define}, {@code template}, variables,
+ * pipelines and a few functions. Values are strings, booleans, integers, lists, maps and {@link Fields}; an empty map stands for nil.
+ * Each call has its own state.
  */
-final class GoTemplate {
+public final class GoTemplate {
     private static final Pattern ACTION =
             Pattern.compile("\\{\\{(-\\s)?\\s*(/\\*.*?\\*/|.*?)\\s*?(\\s-)?}}", Pattern.DOTALL);
     private static final Pattern WORD = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|`[^`]*`|:=|[$.\\w]+|[^\\s,]");
     private static final Pattern VERB = Pattern.compile("%.?");
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Pattern FUNCTION = Pattern.compile("(?!true$|false$)[a-zA-Z]\\w*");
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u(\\p{XDigit}{4})|.)");
     private static final int MAX_DEPTH = 50;
     private static final String DOT = ".";
+
+    /** A value whose fields are computed when the template selects them. */
+    @FunctionalInterface
+    public interface Fields {
+        /** Returns null if the field does not exist. */
+        @Nullable Object field(String name);
+    }
 
     private sealed interface Part {}
 
@@ -42,21 +50,61 @@ final class GoTemplate {
     private final Deque<Part> input = new ArrayDeque<>();
     private final Map<String, List<Part>> templates = new HashMap<>();
     private final StringBuilder output = new StringBuilder();
+    private final Map<String, UnaryOperator<Object>> functions;
 
-    private GoTemplate() {}
+    private GoTemplate(String text, Map<String, UnaryOperator<Object>> functions) {
+        this.functions = functions;
+        split(text);
+    }
 
     /**
      * @param base the output of the template named {@code base}
+     * @param functions further functions of one argument
      * @throws IllegalArgumentException if the template is invalid or unsupported
      */
-    static String render(String text, Map<String, Object> data, String base) {
-        var template = new GoTemplate();
+    public static String render(String text, Object data, String base, Map<String, UnaryOperator<Object>> functions) {
+        var template = new GoTemplate(text, functions);
         template.templates.put("base", List.of(new Text(base)));
-        template.split(text);
-        List<Part> parts = template.parse();
-        require(template.input.isEmpty(), "unexpected end or else");
-        template.run(parts, Map.of(DOT, data, "$", data), 0);
-        return template.output.toString();
+        return template.execute(data);
+    }
+
+    /**
+     * Renders a template whose actions each select one value, as in {@code .A.B} or {@code index .A "b"}, so its cost is linear.
+     *
+     * @throws IllegalArgumentException if the template has another action, or selects no string, number or boolean
+     */
+    public static String renderValues(String text, Object data) {
+        var template = new GoTemplate(text, Map.of());
+        for (Part part : template.input) {
+            if (part instanceof Action(List<String> words)) {
+                require(
+                        words.size() == 1 ? !FUNCTION.matcher(words.getFirst()).matches() : words.size() == 3 && words.getFirst().equals("index"),
+                        "unsupported action \"%s\"".formatted(String.join(" ", words)));
+            }
+        }
+        return template.execute(data);
+    }
+
+    /** Returns the text as a string literal that is valid in Go, JSON and TOML. */
+    public static String quoted(Object value) {
+        StringBuilder text = new StringBuilder("\"");
+        value.toString().chars().forEach(each -> {
+            if (each == '"' || each == '\\') {
+                text.append('\\').append((char) each);
+            } else if (each < ' ' || each == 0x7f) {
+                text.append("\\u%04x".formatted(each));
+            } else {
+                text.append((char) each);
+            }
+        });
+        return text.append('"').toString();
+    }
+
+    private String execute(Object data) {
+        List<Part> parts = parse();
+        require(input.isEmpty(), "unexpected end or else");
+        run(parts, Map.of(DOT, data, "$", data), 0);
+        return output.toString();
     }
 
     private void split(String text) {
@@ -134,7 +182,9 @@ final class GoTemplate {
         } else if (words.indexOf(":=") == 1) {
             scope.put(words.getFirst(), evaluate(rest(words, 2), scope));
         } else {
-            output.append(evaluate(words, scope));
+            Object value = evaluate(words, scope);
+            require(!(value instanceof Fields), words.getLast() + " is not a string, number or boolean");
+            output.append(value);
         }
     }
 
@@ -170,14 +220,14 @@ final class GoTemplate {
         return entries;
     }
 
-    private static Object evaluate(List<String> words, Map<String, Object> scope) {
+    private Object evaluate(List<String> words, Map<String, Object> scope) {
         return pipeline(new ArrayDeque<>(words), scope, List.of());
     }
 
     /** Consumes the words up to the closing parenthesis. {@code piped} holds the previous command's result, if there is one. */
-    private static Object pipeline(Deque<String> words, Map<String, Object> scope, List<Object> piped) {
+    private Object pipeline(Deque<String> words, Map<String, Object> scope, List<Object> piped) {
         require(!words.isEmpty(), "missing value");
-        String function = words.element().matches("(?!true$|false$)[a-zA-Z]\\w*") ? words.remove() : "";
+        String function = FUNCTION.matcher(words.element()).matches() ? words.remove() : "";
         List<Object> arguments = new ArrayList<>();
         while (!words.isEmpty() && !List.of("|", ")").contains(words.element())) {
             String word = words.remove();
@@ -197,19 +247,31 @@ final class GoTemplate {
             List<String> names = word.equals(DOT) ? List.of("") : List.of(word.split("\\.", -1));
             Object value = find(scope, word.startsWith(DOT) ? DOT : names.getFirst());
             for (String name : rest(names, 1)) {
-                value = find(value instanceof Map<?, ?> fields ? fields : Map.of(), name);
+                value = field(value, name);
             }
             return value;
         }
-        try {
-            require(!word.equals("null"), "unsupported syntax in an action");
-            return JSON.readValue(word, Object.class);
-        } catch (JacksonException _) {
-            throw new IllegalArgumentException("unsupported syntax in an action");
+        if (word.startsWith("\"") && word.length() > 1) {
+            return ESCAPE.matcher(word.substring(1, word.length() - 1))
+                    .replaceAll(escape -> Matcher.quoteReplacement(escape.group(1) == null
+                            ? escape.group().translateEscapes()
+                            : Character.toString(Integer.parseInt(escape.group(1), 16))));
         }
+        if (word.equals("true") || word.equals("false")) {
+            return word.equals("true");
+        }
+        require(word.matches("\\d+(\\.\\d+)?"), "unsupported syntax in an action");
+        return word.matches("\\d{1,9}") ? Integer.valueOf(word) : new BigDecimal(word);
     }
 
-    private static Object call(String function, List<Object> arguments) {
+    private static Object field(Object value, String name) {
+        Object field = value instanceof Fields fields
+                ? fields.field(name)
+                : value instanceof Map<?, ?> map ? map.get(name) : null;
+        return Optional.ofNullable(field).orElseThrow(() -> new IllegalArgumentException(name + " is not defined"));
+    }
+
+    private Object call(String function, List<Object> arguments) {
         Object first = arguments.getFirst();
         return switch (function) {
             case "not" -> !isTrue(first);
@@ -220,9 +282,11 @@ final class GoTemplate {
             case "eq" -> rest(arguments, 1).contains(first);
             case "ne" -> !rest(arguments, 1).contains(first);
             case "printf" -> format(first.toString(), rest(arguments, 1).iterator());
-            case "toJson" -> JSON.writeValueAsString(first);
-            case "deschemify" -> first; // K3s's function changes only Windows paths.
-            default -> throw new IllegalArgumentException("the function %s is not supported".formatted(function));
+            case "index" -> rest(arguments, 1).stream().reduce(first, (value, key) -> field(value, key.toString()));
+            default -> {
+                require(functions.containsKey(function), "the function %s is not supported".formatted(function));
+                yield find(functions, function).apply(first);
+            }
         };
     }
 
@@ -230,7 +294,7 @@ final class GoTemplate {
         return VERB.matcher(format).replaceAll(verb -> {
             require(verb.group().matches("%[qsvdt]") && values.hasNext(), "unsupported format in printf");
             Object value = values.next();
-            return Matcher.quoteReplacement(verb.group().equals("%q") ? RegistryHosts.quoted(value) : value.toString());
+            return Matcher.quoteReplacement(verb.group().equals("%q") ? quoted(value) : value.toString());
         });
     }
 
