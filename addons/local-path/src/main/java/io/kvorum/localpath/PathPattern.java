@@ -72,7 +72,8 @@ record PathPattern(String text, boolean mayBeginOtherwise) {
             Map<String, Object> fields = Map.of("PVName", volume, "PVC", pvc);
             return GoTemplate.renderValues(text, (GoTemplate.Fields) fields::get);
         } catch (IllegalArgumentException invalid) {
-            throw rejected(invalid.getMessage() + "; use .PVName, .PVC.Namespace, .PVC.Name, .PVC.Labels or .PVC.Annotations");
+            throw rejected(
+                    invalid.getMessage() + "; use .PVName, .PVC.Namespace, .PVC.Name, .PVC.Labels or .PVC.Annotations");
         }
     }
 

@@ -58,7 +58,9 @@ public record ResponseHead(String statusLine, int status, Headers headers) {
         for (String line : lines.subList(1, lines.size())) {
             int colon = line.indexOf(':');
             if (colon > 0) {
-                headers.add(line.substring(0, colon).strip(), line.substring(colon + 1).strip());
+                headers.add(
+                        line.substring(0, colon).strip(),
+                        line.substring(colon + 1).strip());
             }
         }
         return new ResponseHead(status.group().strip(), Integer.parseInt(status.group(1)), headers);
@@ -79,7 +81,8 @@ public record ResponseHead(String statusLine, int status, Headers headers) {
     /** Returns true if the connection can carry another request after the body has been read to its end. */
     public boolean keepsConnection() {
         return !has("Connection", "close")
-                && (has("Transfer-Encoding", "chunked") || headers.first("Content-Length").isPresent());
+                && (has("Transfer-Encoding", "chunked")
+                        || headers.first("Content-Length").isPresent());
     }
 
     private boolean has(String header, String word) {

@@ -38,14 +38,16 @@ class ResponseHeadTest {
     @Test
     void onlyAFramedResponseKeepsTheConnection() throws IOException {
         assertThat(ResponseHead.read(stream(CHUNKED)).keepsConnection()).isTrue();
-        assertThat(ResponseHead.read(stream("HTTP/1.1 200 OK\r\n\r\n")).keepsConnection()).isFalse();
+        assertThat(ResponseHead.read(stream("HTTP/1.1 200 OK\r\n\r\n")).keepsConnection())
+                .isFalse();
         assertThat(ResponseHead.read(stream("HTTP/1.1 200 OK\r\nContent-Length: 0\r\nConnection: Close\r\n\r\n"))
                         .keepsConnection())
                 .isFalse();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "2\r\na", "2\r\nab\r\n", "-1\r\n", "ffffffffffffffff\r\n", "1\r\nab\r\n0\r\n\r\n", "0\r\n"})
+    @ValueSource(
+            strings = {"", "2\r\na", "2\r\nab\r\n", "-1\r\n", "ffffffffffffffff\r\n", "1\r\nab\r\n0\r\n\r\n", "0\r\n"})
     void aTruncatedOrMalformedBodyFails(String chunks) {
         assertThatThrownBy(() -> body(stream(CHUNKED + chunks))).isInstanceOf(IOException.class);
     }
@@ -74,13 +76,16 @@ class ResponseHeadTest {
 
     @Test
     void aCarriageReturnInAValueBecomesASpace() throws IOException {
-        assertThat(ResponseHead.read(stream("HTTP/1.1 200 OK\r\nA: b\rC: d\r\n\r\n")).headers().first("a"))
+        assertThat(ResponseHead.read(stream("HTTP/1.1 200 OK\r\nA: b\rC: d\r\n\r\n"))
+                        .headers()
+                        .first("a"))
                 .contains("b C: d");
     }
 
     @Test
     void aPartialHeadNeedsOnlyItsStatusLine() throws IOException {
-        assertThat(ResponseHead.readPartial(stream("HTTP/1.1 200 OK\n")).status()).isEqualTo(200);
+        assertThat(ResponseHead.readPartial(stream("HTTP/1.1 200 OK\n")).status())
+                .isEqualTo(200);
         assertThatThrownBy(() -> ResponseHead.readPartial(stream(""))).hasMessage("EOF");
     }
 }

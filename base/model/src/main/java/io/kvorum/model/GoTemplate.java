@@ -36,7 +36,8 @@ public final class GoTemplate {
     @FunctionalInterface
     public interface Fields {
         /** Returns null if the field does not exist. */
-        @Nullable Object field(String name);
+        @Nullable
+        Object field(String name);
     }
 
     private sealed interface Part {}
@@ -78,7 +79,9 @@ public final class GoTemplate {
         for (Part part : template.input) {
             if (part instanceof Action(List<String> words)) {
                 require(
-                        words.size() == 1 ? !FUNCTION.matcher(words.getFirst()).matches() : words.size() == 3 && words.getFirst().equals("index"),
+                        words.size() == 1
+                                ? !FUNCTION.matcher(words.getFirst()).matches()
+                                : words.size() == 3 && words.getFirst().equals("index"),
                         "unsupported action \"%s\"".formatted(String.join(" ", words)));
             }
         }
@@ -253,9 +256,10 @@ public final class GoTemplate {
         }
         if (word.startsWith("\"") && word.length() > 1) {
             return ESCAPE.matcher(word.substring(1, word.length() - 1))
-                    .replaceAll(escape -> Matcher.quoteReplacement(escape.group(1) == null
-                            ? escape.group().translateEscapes()
-                            : Character.toString(Integer.parseInt(escape.group(1), 16))));
+                    .replaceAll(escape -> Matcher.quoteReplacement(
+                            escape.group(1) == null
+                                    ? escape.group().translateEscapes()
+                                    : Character.toString(Integer.parseInt(escape.group(1), 16))));
         }
         if (word.equals("true") || word.equals("false")) {
             return word.equals("true");

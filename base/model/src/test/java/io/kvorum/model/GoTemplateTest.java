@@ -14,7 +14,8 @@ class GoTemplateTest {
 
     @Test
     void literalsHaveTheirGoValues() {
-        String text = "{{ \"a\\t\\u00e9\\\\u0041\\\"\" }} {{ eq .Count 2 }} {{ not false }} {{ 1.5 }} {{ `\\n` | twice }}";
+        String text =
+                "{{ \"a\\t\\u00e9\\\\u0041\\\"\" }} {{ eq .Count 2 }} {{ not false }} {{ 1.5 }} {{ `\\n` | twice }}";
 
         assertThat(GoTemplate.render(text, DATA, "", Map.of("twice", value -> value + "" + value)))
                 .isEqualTo("a\té\\u0041\" true true 1.5 \\n\\n");
@@ -22,7 +23,8 @@ class GoTemplateTest {
 
     @Test
     void valuesAreSelectedByFieldOrIndex() {
-        assertThat(GoTemplate.renderValues("{{.Count}} {{- .Echo.a }} {{ index .Echo \"b/c\" }}{{ index .Echo 1 }}", DATA))
+        assertThat(GoTemplate.renderValues(
+                        "{{.Count}} {{- .Echo.a }} {{ index .Echo \"b/c\" }}{{ index .Echo 1 }}", DATA))
                 .isEqualTo("2a b/c1");
     }
 

@@ -115,7 +115,8 @@ class BannedCallsTest {
                 .resideOutsideOfPackage("io.kvorum.apimachinery.codec")
                 .should()
                 .dependOnClassesThat()
-                .haveNameMatching("org\\.snakeyaml\\.engine\\.v2\\.(api\\.Load.*|api\\.lowlevel\\..*|composer\\..*|parser\\..*)")
+                .haveNameMatching(
+                        "org\\.snakeyaml\\.engine\\.v2\\.(api\\.Load.*|api\\.lowlevel\\..*|composer\\..*|parser\\..*)")
                 .because("YamlDocuments has the limits and the rules for scalars")
                 .check(product);
     }

@@ -23,8 +23,8 @@ public final class YamlDocuments {
     public static List<JsonNode> read(String yaml) {
         try {
             return READER.readAll(yaml.getBytes(StandardCharsets.UTF_8)).stream()
-                            .map(Document::root)
-                            .toList();
+                    .map(Document::root)
+                    .toList();
         } catch (Document.Unreadable e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

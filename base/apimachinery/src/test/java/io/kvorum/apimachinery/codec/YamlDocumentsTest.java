@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,10 +39,24 @@ final class YamlDocumentsTest {
                 .hasMessageContaining("line 2");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"&a {<<: *a}", "&a {<<: [*a]}", "&a {b: &b {<<: *a}, <<: *b}", "&a [*a]"})
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aCollectionThatContainsItselfIsRejected(String yaml) {
+        assertThatThrownBy(() -> YamlDocuments.read(yaml)).hasMessageContaining("anchor 'a' value contains itself");
+    }
+
+    @Test
+    void anAnchorMayBeDefinedAgainInsideItsCollection() {
+        assertThat(YamlDocuments.read("&a [&a [1], *a, &b {c: 2}, {<<: *b}]").getFirst())
+                .hasToString("[[1],[1],{\"c\":2},{\"c\":2}]");
+    }
+
     @Test
     void settingsKeepTheirScalarsAsTyped() {
         assertThat(YamlDocuments.readSettings("{token: 0123, on: yes, size: 12e4567, none: ~, text: 'null'}"))
-                .hasToString("{\"token\":\"0123\",\"on\":\"yes\",\"size\":\"12e4567\",\"none\":null,\"text\":\"null\"}");
+                .hasToString(
+                        "{\"token\":\"0123\",\"on\":\"yes\",\"size\":\"12e4567\",\"none\":null,\"text\":\"null\"}");
         assertThat(YamlDocuments.readSettings("# nothing").isNull()).isTrue();
     }
 
@@ -49,7 +64,10 @@ final class YamlDocumentsTest {
     void aDuplicateSettingIsRejectedOrReported() {
         List<String> duplicates = new ArrayList<>();
 
-        assertThat(YamlDocuments.readSettings("a: 1\na: 2", duplicates::add).path("a").asString()).isEqualTo("2");
+        assertThat(YamlDocuments.readSettings("a: 1\na: 2", duplicates::add)
+                        .path("a")
+                        .asString())
+                .isEqualTo("2");
         assertThat(duplicates).containsExactly("a");
         assertThatThrownBy(() -> YamlDocuments.readSettings("a: 1\na: 2")).hasMessage("found duplicate key a");
     }

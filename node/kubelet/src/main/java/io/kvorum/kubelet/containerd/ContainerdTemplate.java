@@ -146,7 +146,10 @@ public record ContainerdTemplate(String text, boolean isVersion3, SortedMap<Stri
         }
         try {
             String rendered = GoTemplate.render(
-                    text, TemplateVariables.of(settings, AlternativeRuntimes.toVariable(programs)), base, TemplateVariables.FUNCTIONS);
+                    text,
+                    TemplateVariables.of(settings, AlternativeRuntimes.toVariable(programs)),
+                    base,
+                    TemplateVariables.FUNCTIONS);
             return comments + withVersion(rendered);
         } catch (IllegalArgumentException invalid) {
             throw new ContainerdUnavailable(

@@ -14,7 +14,6 @@ import tools.jackson.databind.JsonNode;
 public final class CredentialProviders {
     public static final CredentialProviders NONE = new CredentialProviders(List.of());
 
-
     private final List<CredentialProvider> providers;
 
     private CredentialProviders(List<CredentialProvider> providers) {

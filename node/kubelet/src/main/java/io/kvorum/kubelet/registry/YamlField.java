@@ -71,6 +71,8 @@ record YamlField(String path, Node key, Node value) {
     /** The items of a list, or a single scalar as a list. */
     List<String> texts() {
         List<Node> items = value instanceof SequenceNode list ? list.getValue() : List.of(value);
-        return isNothing(value) ? List.of() : items.stream().map(YamlField::textOf).toList();
+        return isNothing(value)
+                ? List.of()
+                : items.stream().map(YamlField::textOf).toList();
     }
 }

@@ -32,7 +32,8 @@ final class TunnelHandshake {
             String key = Base64.getEncoder().encodeToString(bytes);
             request(authority, key).writeTo(wire.getOutputStream());
             ResponseHead head = ResponseHead.read(wire.getInputStream());
-            if (head.status() != 101 || !head.headers().all("Sec-WebSocket-Accept").contains(WebSocketKey.accept(key))) {
+            if (head.status() != 101
+                    || !head.headers().all("Sec-WebSocket-Accept").contains(WebSocketKey.accept(key))) {
                 throw new IOException("unexpected response: " + head.statusLine());
             }
             wire.setSoTimeout(0);

@@ -40,8 +40,9 @@ public final class Statuses {
         try {
             documents.forEach(each -> out.println(GoTemplate.renderValues(template, templateValue(each))));
         } catch (IllegalArgumentException invalid) {
-            throw new Failure("invalid template: %s; the bundled crictl supports only fields, as in {{.info.pid}}: use --output json and jq"
-                    .formatted(invalid.getMessage()));
+            throw new Failure(
+                    "invalid template: %s; the bundled crictl supports only fields, as in {{.info.pid}}: use --output json and jq"
+                            .formatted(invalid.getMessage()));
         }
     }
 
