@@ -3,6 +3,8 @@ package io.kvorum.etcdctl.wire;
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
 import io.kvorum.pki.InsecureTrustManager;
+import io.kvorum.pki.Pem;
+import io.kvorum.pki.PkiException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,12 +48,12 @@ final class TlsFiles {
                     : settings.cacert().isEmpty() ? null : new TrustManager[] {trust(settings.cacert())};
             KeyManager[] identity = settings.cert().isEmpty() ? null : new KeyManager[] {identity(settings)};
             return new TlsFiles(trust, identity);
-        } catch (NoSuchFileException e) {
+        } catch (IOException | GeneralSecurityException | PkiException e) {
             throw new ConnectionException(
-                    ConnectionException.Stage.FILES, "open " + e.getFile() + ": no such file or directory");
-        } catch (IOException | GeneralSecurityException e) {
-            throw new ConnectionException(
-                    ConnectionException.Stage.FILES, "cannot use the TLS files: " + e.getMessage());
+                    ConnectionException.Stage.FILES,
+                    (e instanceof PkiException ? e.getCause() : e) instanceof NoSuchFileException missing
+                            ? "open " + missing.getFile() + ": no such file or directory"
+                            : "cannot use the TLS files: " + e.getMessage());
         }
     }
 
@@ -94,7 +96,7 @@ final class TlsFiles {
         if (chain.isEmpty()) {
             throw new CertificateException(settings.cert() + " contains no certificate");
         }
-        return new ClientKeyManager(chain, PrivateKeyFile.read(Path.of(settings.key())));
+        return new ClientKeyManager(chain, Pem.firstPrivateKey(Path.of(settings.key())));
     }
 
     /** Returns the leaf's chain up to its root. The file may contain more CAs after that chain, for example after a CA rotation. */
