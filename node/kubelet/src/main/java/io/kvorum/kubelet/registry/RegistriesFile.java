@@ -6,6 +6,7 @@ import io.kvorum.kubelet.registry.Registries.Access;
 import io.kvorum.kubelet.registry.Registries.ClientCertificate;
 import io.kvorum.kubelet.registry.Registries.Credentials;
 import io.kvorum.model.OperatorError;
+import io.kvorum.model.regex.BoundedRegex;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -150,7 +151,7 @@ public final class RegistriesFile {
     /** Fails for an invalid rule, because ignoring it would pull other images than the administrator intended. */
     private RewriteRules.Rule rule(YamlField rule) {
         try {
-            return new RewriteRules.Rule(com.google.re2j.Pattern.compile(rule.name()), rule.text());
+            return new RewriteRules.Rule(BoundedRegex.compile(rule.name()), rule.text());
         } catch (PatternSyntaxException invalid) {
             throw new OperatorError(
                     file + " " + rule.warning("is not a valid regular expression: " + invalid.getDescription()),
