@@ -96,15 +96,6 @@ public final class ControlPlane {
                 clock);
     }
 
-    public ApiServer startApi(
-            Store store,
-            ClusterMembership servers,
-            KubeletTunnels tunnels,
-            ValueEncryption seal,
-            BooleanSupplier unused) {
-        return startApi(store, servers, tunnels, seal);
-    }
-
     /**
      * Starts the API server in this process. The caller provides the listener.
      *

@@ -147,11 +147,6 @@ public final class SecretsEncryption implements ServerComponent {
                 .start(step));
     }
 
-    /** Returns true if another server runs a release that ignores the arguments for encryption providers and token issuers. */
-    public boolean hasEarlierRelease() {
-        return servers.hasEarlierRelease();
-    }
-
     /** The transformer for the values that this server stores. */
     public ValueEncryption seal() {
         return providers;

@@ -221,10 +221,6 @@ final class ServerKeyReports implements AutoCloseable {
                 && all.stream().allMatch(report -> report.path(PROVIDER_KEYS).isEmpty());
     }
 
-    boolean hasEarlierRelease() {
-        return otherReports().stream().anyMatch(report -> report.has("hash") && !report.has(PROVIDER_KEYS));
-    }
-
     /** Returns a report for each other server. It has only the node's name if the server has published none. */
     private Collection<JsonNode> otherReports() {
         Map<String, JsonNode> reports = reports();

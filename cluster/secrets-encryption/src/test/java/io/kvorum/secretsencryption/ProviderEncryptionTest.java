@@ -46,7 +46,6 @@ class ProviderEncryptionTest {
         RunningServer first = start("h1", OLD);
         Bytes before = write(first);
         assertThat(before.utf8()).startsWith("k8s:enc:aescbc:v1:aescbckey:");
-        assertThat(first.reports().hasEarlierRelease()).isTrue();
         assertThatThrownBy(first.providers()::reconcile)
                 .hasMessageContaining("not used yet, because it is missing on h2");
 
@@ -54,7 +53,6 @@ class ProviderEncryptionTest {
         assertThat(write(first).utf8()).startsWith("k8s:enc:aescbc:");
 
         RunningServer second = start("h2", OLD);
-        assertThat(first.reports().hasEarlierRelease()).isFalse();
         assertThat(second.providers().open(KEY, write(first))).isEqualTo(VALUE);
         assertThat(second.providers().open(KEY, before)).isEqualTo(VALUE);
         assertThat(first.providers().isStale(KEY, () -> before)).isTrue();

@@ -364,7 +364,12 @@ public enum ProblemKind {
             REPORTED,
             "First correct what this problem or `k3s check-config` names on that node, then restart its service; pods keep running.",
             new Doctor("settings", "k3s check-config")),
-    SETTING_NOT_APPLIED("SettingNotApplied", ADVICE, REPORTED, "Restore the previous value, or see docs/operating/configuration.md#changing-a-setting.", new Doctor("settings", "k3s check-config")),
+    SETTING_NOT_APPLIED(
+            "SettingNotApplied",
+            ADVICE,
+            REPORTED,
+            "Restore the previous value, or see docs/operating/configuration.md#changing-a-setting.",
+            new Doctor("settings", "k3s check-config")),
     NODE_ROLLED_BACK(
             "NodeRolledBack",
             WARNING,
