@@ -15,6 +15,7 @@ import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import io.kvorum.model.GoDuration;
+import io.kvorum.model.regex.BoundedRegex;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -145,8 +146,7 @@ final class StaticChecks {
      */
     private void pattern(String pattern) {
         try {
-            com.google.re2j.Pattern.compile(
-                    pattern.replaceAll("(?<!\\\\x)\\{(?:1000|\\d{1,3})(?:,(?:1000|\\d{0,3}))?}", "{1}"));
+            BoundedRegex.compile(pattern.replaceAll("(?<!\\\\x)\\{(?:1000|\\d{1,3})(?:,(?:1000|\\d{0,3}))?}", "{1}"));
         } catch (PatternSyntaxException e) {
             errors.add("invalid regular expression: " + e.getDescription());
         }
