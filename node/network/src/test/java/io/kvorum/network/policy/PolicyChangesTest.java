@@ -134,8 +134,13 @@ class PolicyChangesTest {
 
     @Test
     void unchangedRulesAreNotRewritten() {
-        NftRuleset some = someRuleset();
+        for (int seed = 0; seed < 20; seed++) {
+            random.setSeed(seed);
+            NftRuleset before = someRuleset();
+            random.setSeed(seed);
+            NftRuleset rebuilt = someRuleset();
 
-        assertThat(some.changeFrom(some)).isEmpty();
+            assertThat(rebuilt.changeFrom(before)).as("seed %d", seed).isEmpty();
+        }
     }
 }
