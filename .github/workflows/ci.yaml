@@ -32,7 +32,7 @@ jobs:
       # The history has the base commit and the previous release.
       - uses: actions/checkout@v4
         with: {fetch-depth: 0, persist-credentials: false}
-      - run: sudo ./dev all --changed "$BASE"
+      - run: sudo ./dev test --changed "$BASE"
         env:
           BASE: ${{ github.event.pull_request.base.sha }}
 
@@ -43,4 +43,4 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with: {fetch-depth: 0, persist-credentials: false}
-      - run: sudo ./dev all --nightly
+      - run: sudo ./dev test --tier nightly

@@ -129,7 +129,7 @@
 
   <properties>
     <e2e.groups/>
-    <!-- The long suites: ./dev runs them. -->
+    <!-- The long suites: ./dev test runs them. -->
     <e2e.excluded>backup | damage | disks | ha | isolation | languages | logs | pages | power | programs | runbook | settings | shapes | thorough | traefik | unattended | volumes</e2e.excluded>
     <e2e.quiet>true</e2e.quiet>
     <!-- Test servers run for minutes and are not benchmarked. C2 would take half of their CPU time. -->

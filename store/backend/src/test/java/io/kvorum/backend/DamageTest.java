@@ -79,7 +79,7 @@ class DamageTest {
      */
     @Test
     void anyCorruptByteCausesNeitherWrongReadsNorCrashes() throws IOException {
-        long seed = Long.getLong("kvorum.seed", System.nanoTime());
+        long seed = Long.getLong("test.seed", System.nanoTime());
         Random random = new Random(seed);
         Map<Bytes, Bytes> written = fill(random);
         Path file = directory.resolve("db/data.mdb");

@@ -14,11 +14,11 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * Feeds mutations of valid inputs to a parser, under limits on time and allocation for each input. The properties {@code fuzz.seed} and
+ * Feeds mutations of valid inputs to a parser, under limits on time and allocation for each input. The properties {@code test.seed} and
  * {@code fuzz.scale} choose and multiply the inputs.
  */
 public final class Fuzzer {
-    private static final long SEED = Long.getLong("fuzz.seed", 1);
+    private static final long SEED = Long.getLong("test.seed", 1);
     private static final int SCALE = Integer.getInteger("fuzz.scale", 1);
     private static final int MAX_INPUT_BYTES = 256 << 10;
     private static final long MAX_ALLOCATED_BYTES = 512 << 20;

@@ -166,7 +166,10 @@ final class Simulation {
         private static final long serialVersionUID = 1;
 
         SeedFailed(long seed, Throwable cause) {
-            super("seed %d: %s; see it again with ./dev simulate %d".formatted(seed, cause.getMessage(), seed), cause);
+            super(
+                    "seed %d: %s; to replay: ./dev test store --only simulation --seed %d"
+                            .formatted(seed, cause.getMessage(), seed),
+                    cause);
         }
     }
 

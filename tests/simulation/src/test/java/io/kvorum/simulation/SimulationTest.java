@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
-/** Runs many seeds. {@code -Dsimulation.seed=N} runs only that seed; {@code -Dsimulation.seeds=N} runs N of the fixed seeds. */
+/** Runs many seeds. {@code --seed N} runs only that seed; {@code -Dsimulation.seeds=N} runs N of the fixed seeds. */
 @Tag("slow")
 class SimulationTest {
     private static final int FIXED_SEEDS = 15;
@@ -40,7 +40,7 @@ class SimulationTest {
     }
 
     private static List<Long> seeds(TestReporter reporter) {
-        Long only = Long.getLong("simulation.seed");
+        Long only = Long.getLong("test.seed");
         if (only != null) {
             return List.of(only);
         }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs real processes. {@code -Dtorture.seed=N} repeats a fault schedule. */
+/** Runs real processes. {@code ./dev test :torture --seed N} repeats a fault schedule. */
 @Tag("slow")
 class TortureTest {
     private static final Duration LENGTH = Duration.ofSeconds(40);
@@ -32,9 +32,9 @@ class TortureTest {
 
     @Test
     void noGuaranteeIsViolatedUnderFaults() throws InterruptedException {
-        String given = System.getProperty("torture.seed", "");
+        String given = System.getProperty("test.seed", "");
         long seed = given.isEmpty() ? new SecureRandom().nextInt(Integer.MAX_VALUE) : Long.parseLong(given);
-        System.err.println("torture: seed " + seed + " (again: -Dtorture.seed=" + seed + ")");
+        System.err.println("torture: seed " + seed + " (again: ./dev test :torture --seed " + seed + ")");
         List<String> output = new ArrayList<>();
         List<String> broken = new Torture(seed, line -> {
                     output.add(line);

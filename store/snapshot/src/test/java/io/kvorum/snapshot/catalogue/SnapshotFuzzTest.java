@@ -48,7 +48,7 @@ class SnapshotFuzzTest {
     }
 
     private void fuzz(Path file, int variant, boolean isSealedAgain, Judge judge) throws Exception {
-        long seed = Long.getLong("fuzz.seed", 0) + variant;
+        long seed = Long.getLong("test.seed", 0) + variant;
         byte[] original = Files.readAllBytes(file);
         var random = new SplittableRandom(seed);
         var memory = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -235,7 +235,7 @@ class ApiBreadthTest {
         return server.kubectl("get", "service", "shop", "-o", "jsonpath={.spec.type} {.spec.ports[0].nodePort}");
     }
 
-    /** The Helm binaries that ./dev helm built, or else the one from kubectl's package. */
+    /** The Helm binaries that the suite clients provides, or else the one from kubectl's package. */
     static Stream<String> helms() throws IOException {
         String built = System.getenv("KVORUM_HELMS");
         if (built != null) {

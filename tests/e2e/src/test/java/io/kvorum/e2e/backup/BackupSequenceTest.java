@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs a seeded history of operator actions on a site with two backup disks and a spare host, and checks every restore against a model. */
 @Tag("backup")
 class BackupSequenceTest {
-    private static final long SEED = Long.getLong("site.seed", new Random().nextInt(Integer.MAX_VALUE));
+    private static final long SEED = Long.getLong("test.seed", new Random().nextInt(Integer.MAX_VALUE));
     /** Replaces the random sequence, for example {@code WRITE,BACK_UP,DRILL}. */
     private static final String ACTIONS = System.getProperty("site.actions", "");
 
@@ -72,7 +72,7 @@ class BackupSequenceTest {
                         .mapToObj(weighted::get)
                         .toList()
                 : Stream.of(ACTIONS.split(",")).map(Action::valueOf).toList();
-        System.out.printf("-Dsite.seed=%d: %s%n", SEED, actions);
+        System.out.printf("./dev test backup --only sequence --seed %d: %s%n", SEED, actions);
         connectDisk("h1");
         site.configure(
                 "h1",

@@ -16,7 +16,7 @@ record Selection(Pattern setups, Pattern files, Pattern damages, long seed, int 
                 pattern("damage.setup"),
                 pattern("damage.file"),
                 pattern("damage.kind"),
-                Long.getLong("damage.seed", 1),
+                Long.getLong("test.seed", 1),
                 Integer.getInteger("damage.sample", Integer.MAX_VALUE),
                 Boolean.getBoolean("damage.single"));
     }

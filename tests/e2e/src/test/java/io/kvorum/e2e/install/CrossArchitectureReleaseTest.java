@@ -48,7 +48,7 @@ final class CrossArchitectureReleaseTest {
                 .expectSuccess();
     }
 
-    /** ./dev arm64 builds the images too, which takes a cross compiler and minutes. */
+    /** ./dev test arm64 builds the images too, which takes a cross compiler and minutes. */
     private Path withoutImages() throws IOException {
         return Files.createDirectories(directory.resolve("more/images")).getParent();
     }

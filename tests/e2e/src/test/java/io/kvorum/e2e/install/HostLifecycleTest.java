@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Installs the release on a host with systemd and no container runtime, and checks resource isolation, a crash, a shutdown and the uninstaller. The
- * steps build on each other. ./dev vm covers the same on cgroup v2.
+ * steps build on each other. ./dev test vm covers the same on cgroup v2.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class HostLifecycleTest {

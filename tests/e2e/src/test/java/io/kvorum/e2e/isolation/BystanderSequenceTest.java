@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("isolation")
 class BystanderSequenceTest {
-    private static final long SEED = Long.getLong("site.seed", new Random().nextInt(Integer.MAX_VALUE));
+    private static final long SEED = Long.getLong("test.seed", new Random().nextInt(Integer.MAX_VALUE));
 
     /** Replaces the random sequence, for example {@code JOIN_HOSTILE,JOIN_SERVER}. */
     private static final String ACTIONS = System.getProperty("site.actions", "");
@@ -45,7 +45,7 @@ class BystanderSequenceTest {
         List<Action> actions = ACTIONS.isEmpty()
                 ? NameHolder.sequence(new Random(SEED), Integer.getInteger("site.steps", 10))
                 : Stream.of(ACTIONS.split(",")).map(Action::valueOf).toList();
-        System.out.printf("./dev isolation sequence --seed %d: %s%n", SEED, actions);
+        System.out.printf("./dev test hostile-input --only sequence --seed %d: %s%n", SEED, actions);
         site.start();
         for (Action action : actions) {
             NameHolder next = holder.after(action).orElseThrow();

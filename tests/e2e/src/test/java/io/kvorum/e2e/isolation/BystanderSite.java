@@ -107,7 +107,7 @@ final class BystanderSite {
         return admin.get(pods).json().at("/items/0");
     }
 
-    /** Garbage, "true", and the names and addresses of the servers, the virtual IP and the application. Only ./dev isolation uses all. */
+    /** Garbage, "true", and the names and addresses of the servers, the virtual IP and the application. Only the long suite uses all. */
     List<String> hostileValues() {
         List<String> sample = List.of("TCP/x,-1]:{ ;%", "true", lab.address("h2"), virtualAddress);
         Stream<String> others = Stream.of("h1", "h2", "web", lab.address("h1"), CLUSTER_IP, podAddress);

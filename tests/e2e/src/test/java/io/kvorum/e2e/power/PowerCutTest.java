@@ -30,7 +30,7 @@ class PowerCutTest {
     @RegisterExtension
     final Lab lab = new Lab("power", "10.169.0", 2).withLoopDisks();
 
-    private final long seed = Long.getLong("power.seed", new Random().nextInt(Integer.MAX_VALUE));
+    private final long seed = Long.getLong("test.seed", new Random().nextInt(Integer.MAX_VALUE));
     private final List<String> failures = new ArrayList<>();
 
     private interface Round {

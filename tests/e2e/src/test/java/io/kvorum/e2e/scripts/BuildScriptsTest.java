@@ -137,7 +137,8 @@ final class BuildScriptsTest extends ScriptFixture {
         program("tests/torture/run", "");
         program("programs/mvn", "echo \"$@\"");
 
-        assertThat(run("KVORUM_DISTRIBUTION_BUILT=true ./dev torture").expectSuccess())
+        assertThat(run("KVORUM_DISTRIBUTION_BUILT=true tests/check/run-test dist,:torture tests/torture/run")
+                        .expectSuccess())
                 .contains("-Ddistribution.built", "-pl :torture");
     }
 

@@ -2,6 +2,7 @@ package io.kvorum.e2e.scripts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.e2e.fixture.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -31,9 +32,16 @@ final class CheckScriptTest extends ScriptFixture {
         program("tests/lab/rootfs", "");
         maven("report base/low io.kvorum.low.LowTest");
         write("tests/check/allowed-skips", "# a comment\n\nneeds Go\n");
-        write(
-                "tests/check/suites",
-                "suite first\ncovers :mid\nsample 1 first\nsuite second\ncovers :other\nsample 1 second\n");
+        write("tests/check/suites", """
+                suite first
+                  covers :mid
+                  test first - tests/first
+                  sample 1 first
+                suite second
+                  covers :other
+                  test second - tests/second
+                  sample 1 second
+                """);
         write(".gitignore", "runs\ntarget\n.cache\n");
         write(
                 "pom.xml",
@@ -151,7 +159,7 @@ final class CheckScriptTest extends ScriptFixture {
         write("base/low/src/main/java/New.java", "");
 
         assertThat(run("./check --changed").expectSuccess())
-                .contains("this change needs, first: ./dev all --changed\n");
+                .contains("this change needs, first: ./dev test --changed\n");
         assertThat(runs())
                 .singleElement()
                 .asString()
@@ -196,9 +204,36 @@ final class CheckScriptTest extends ScriptFixture {
 
     @Test
     void devTestRunsOnlyTheNamedModule() throws IOException {
-        run("./dev test -pl :mid").expectSuccess();
+        maven("report base/mid io.kvorum.mid.QuickTest-mid-suite");
+
+        run("./dev test :mid").expectSuccess();
 
         assertThat(runs().getLast()).contains("mid/QuickTest", "mid/SlowTest").doesNotContain("low/", "top/");
-        assertThat(run("./dev test -pl :absent").expectFailure()).contains("there is no module :absent");
+        assertThat(run("./dev test :absent").expectFailure()).contains("there is no module :absent");
+    }
+
+    @Test
+    void devTestFailsIfMavenRunsNoTest() throws IOException {
+        maven("");
+
+        assertThat(run("./dev test :mid --only 'Quick#absent' >&2").expectFailure())
+                .contains("0 passed, 0 failed, 0 skipped");
+        assertThat(runs().getLast()).contains("-pl :mid -am -Dtest=mid/QuickTest#absent ");
+    }
+
+    @Test
+    void devReleaseNamesTheSuitesThatHaveNotPassedAndStillBuilds() throws IOException {
+        write("tests/check/suites", "suite first\ncovers :mid\ntest first - tests/first\nrelease 1 first\n");
+        program("tests/first", "");
+        program("dist/release", "echo directory");
+        assertThat(run("./dev release 2>&1").expectSuccess()).contains("no Git checkout", "directory");
+        commit();
+
+        Shell.Outcome untested = run("./dev release");
+        assertThat(untested.expectSuccess()).isEqualTo("directory\n");
+        assertThat(untested.err()).contains("has not passed on this content: first\n");
+
+        run("./dev test first").expectSuccess();
+        assertThat(run("./dev release").err()).isEqualTo("the release tier has passed on this content\n");
     }
 }

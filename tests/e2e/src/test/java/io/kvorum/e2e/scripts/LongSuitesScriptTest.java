@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests {@code ./dev all} with fake suites. */
+/** Tests the tiers and the results of {@code ./dev test} with fake suites. */
 final class LongSuitesScriptTest extends ScriptFixture {
     @BeforeEach
     void createTree() throws IOException {
@@ -17,24 +17,29 @@ final class LongSuitesScriptTest extends ScriptFixture {
         write("tests/check/suites", """
                 # a comment
                 suite good
-                  aliases fine
                   covers :top docs/commands
+                  test good dist tests/good
                   sample 2 good sample SEED
                   nightly 5 good nightly
                   release 9 good 1
                 suite bad
                   covers :low
+                  test bad dist tests/bad
                   sample,release 3 bad
                 suite absent
                   covers scripts/
+                  test absent dist tests/absent
                   release 1 absent
                 """);
         write("pom.xml", "<module>low</module>\n<module>top</module>\n<module>fakes</module>\n");
         write("low/pom.xml", "<artifactId>low</artifactId>\n");
         write("fakes/pom.xml", "<artifactId>fakes</artifactId>\n");
         write("top/pom.xml", "<artifactId>top</artifactId>\n" + uses("low", "compile") + uses("fakes", "test"));
-        write(".gitignore", "runs\nfixed\n.cache\n");
-        program("dev", "echo \"$*\" >>runs; case $1 in bad) test -e fixed ;; absent) exit 77 ;; esac");
+        write(".gitignore", "runs\nfixed\n.cache\nclone\n");
+        program(
+                "dev",
+                "case $1 in build) echo build >>runs ;; test) shift; exec tests/check/run-suites \"$@\" ;; esac");
+        eachTest("case $1 in bad) test -e fixed ;; absent) exit 77 ;; esac");
         commit();
     }
 
@@ -43,8 +48,17 @@ final class LongSuitesScriptTest extends ScriptFixture {
                 .formatted(module, scope);
     }
 
+    /** The script gets the test's name and its arguments. */
+    private void eachTest(String does) throws IOException {
+        program("tests/check/run-test", "name=${2#tests/}; shift 2; set -- $name \"$@\"; echo \"$*\" >>runs; " + does);
+    }
+
     private String plan() {
-        return run("tests/check/all --changed --dry-run 2>&1").expectSuccess();
+        return run("./dev test --changed --dry-run 2>&1").expectSuccess();
+    }
+
+    private String status() {
+        return run("./dev test --status").expectSuccess();
     }
 
     private List<String> runs() throws IOException {
@@ -54,39 +68,103 @@ final class LongSuitesScriptTest extends ScriptFixture {
     }
 
     @Test
-    void aSecondRunOmitsTheSuitesThatPassed() throws IOException {
-        assertThat(run("tests/check/all >&2").expectFailure())
+    void aResumedRunOmitsTheSuitesThatPassed() throws IOException {
+        assertThat(run("./dev test --tier release >&2").expectFailure())
                 .containsPattern("good +passed +\\d:\\d\\d .* [0-9a-f]{8} ")
                 .containsPattern("bad +failed")
                 .containsPattern("absent +skipped");
         assertThat(runs()).containsExactly("build", "good 1", "bad", "absent");
 
-        run("touch fixed && tests/check/all good bad").expectSuccess();
-
+        run("touch fixed && ./dev test good bad --resume").expectSuccess();
         assertThat(runs()).containsExactly("build", "bad");
+
+        run("./dev test good").expectSuccess();
+        assertThat(runs()).containsExactly("build", "good 1");
     }
 
     @Test
     void aSkippedSuiteIsNotAPass() throws IOException {
-        Shell.Outcome outcome = run("tests/check/all good absent");
+        Shell.Outcome outcome = run("./dev test good absent");
 
         assertThat(outcome.exitCode()).isEqualTo(77);
         assertThat(outcome.out()).endsWith("1 passed, 0 failed, 1 skipped\n");
-        run("tests/check/all good absent").expectFailure();
+        run("./dev test good absent --resume").expectFailure();
         assertThat(runs()).containsExactly("build", "good 1", "absent", "build", "absent");
+    }
+
+    @Test
+    void committedResultsHoldInAnotherCloneAndOutdateNothing() {
+        run("./dev test good && touch fixed && ./dev test bad").expectSuccess();
+        commit();
+
+        run("git clone -q . clone").expectSuccess();
+        assertThat(run("clone/tests/check/run-suites --status").expectSuccess())
+                .containsPattern("good +passed")
+                .containsPattern("bad +passed")
+                .doesNotContain("outdated", "dirty");
+        assertThat(run("clone/tests/check/run-suites --untested >&2").expectFailure())
+                .contains("has not passed on this content: absent\n");
+    }
+
+    @Test
+    void onlyAFailureReplacesAPassOnTheSameContent() throws IOException {
+        run("./dev test good").expectSuccess();
+
+        eachTest("exit 77");
+        run("./dev test good").expectFailure();
+        assertThat(status()).containsPattern("good +passed");
+
+        eachTest("exit 1");
+        run("./dev test good").expectFailure();
+        assertThat(status()).containsPattern("good +failed");
+    }
+
+    @Test
+    void aRunIsRecordedAsInterruptedUntilItEnds() throws IOException {
+        eachTest("./dev test --status");
+
+        assertThat(run("./dev test good").expectSuccess()).containsPattern("good +interrupted");
+    }
+
+    @Test
+    void aRunThatDiffersFromTheTableIsNotRecorded() {
+        for (String command : List.of(
+                "./dev test good -- 2",
+                "./dev test good --seed 3",
+                "KVORUM_SKIP_BUILD=true ./dev test good",
+                "KVORUM_TRAINING=none ./dev test good",
+                "KVORUM_DISTRIBUTION=/old ./dev test good")) {
+            assertThat(run(command).expectSuccess()).as(command).contains("not recorded");
+        }
+
+        assertThat(status()).containsPattern("good +not run");
+    }
+
+    @Test
+    void aSuiteRunsOutsideACheckout() throws IOException {
+        assertThat(run("rm -rf .git && ./dev test good").expectSuccess()).contains("not recorded");
+        assertThat(runs()).containsExactly("build", "good 1");
     }
 
     @Test
     void aDocumentationCommitOutdatesNothingUnlessItChangesACommand() throws IOException {
         write("docs/operating/page.md", "Run:\n```\nk3s status\n```\n");
-        run("tests/check/all good").expectSuccess();
+        run("./dev test good").expectSuccess();
         write("docs/operating/page.md", "Run this:\n```\nk3s status\n```\n");
         write("top/src/main/README.md", "text");
         commit();
 
-        assertThat(run("tests/check/all --status").expectSuccess()).doesNotContain("outdated");
+        assertThat(status()).doesNotContain("outdated");
         write("docs/operating/page.md", "Run this:\n```\nk3s doctor\n```\n");
-        assertThat(run("tests/check/all --status").expectSuccess()).contains("outdated");
+        assertThat(status()).contains("outdated");
+    }
+
+    @Test
+    void aChangedDefinitionOutdatesItsSuite() {
+        run("./dev test good && sed -i 's#tests/good#tests/better#' tests/check/suites")
+                .expectSuccess();
+
+        assertThat(status()).contains("outdated");
     }
 
     @Test
@@ -96,11 +174,11 @@ final class LongSuitesScriptTest extends ScriptFixture {
         assertThat(plan()).contains("no long suite");
 
         write("top/src/main/Top.java", "");
-        assertThat(plan()).matches("good +2 min  ./dev good sample \\d+\n");
+        assertThat(plan()).matches("good +2 min  good sample --seed \\d+\n");
 
         commit();
         write("low/src/main/Low.java", "");
-        assertThat(plan()).matches("bad +3 min  ./dev bad\ngood .*\n");
+        assertThat(plan()).matches("bad +3 min  bad\ngood .*\n");
     }
 
     @Test
@@ -108,16 +186,20 @@ final class LongSuitesScriptTest extends ScriptFixture {
         write("tests/check/suites", """
                 suite near
                   covers :low
+                  test near - tests/near
                   sample 12 near a
                   sample 12 near b
                 suite far
                   covers :top
+                  test far - tests/far
                   sample 10 far
                 suite long
                   covers :top
+                  test long - tests/long
                   sample 11 long
                 suite guest
                   covers :low
+                  test guest - tests/guest
                   release 70 guest
                 """);
         write("low/src/main/Low.java", "");
@@ -137,15 +219,15 @@ final class LongSuitesScriptTest extends ScriptFixture {
         write("top/src/main/Top.java", "2");
         assertThat(plan()).isNotEqualTo(first);
 
-        run("tests/check/all --changed HEAD --seed 7").expectSuccess();
-        assertThat(runs()).containsExactly("build", "good sample 7");
+        run("./dev test --changed HEAD --seed 7").expectSuccess();
+        assertThat(runs()).containsExactly("build", "good sample --seed=7");
     }
 
     @Test
     void aLargerTierCountsForASmallerOneButNotTheReverse() throws IOException {
         write("top/src/main/Top.java", "");
 
-        run("tests/check/all --nightly && tests/check/all --changed && tests/check/all fine")
+        run("./dev test --tier nightly && ./dev test --changed --resume && ./dev test good --resume")
                 .expectSuccess();
 
         assertThat(runs()).containsExactly("build", "good nightly", "build", "good 1");
@@ -153,64 +235,71 @@ final class LongSuitesScriptTest extends ScriptFixture {
 
     @Test
     void resultsOfOtherSourcesAndDamagedRecordsDoNotCount() throws IOException {
-        run("tests/check/all good").expectSuccess();
+        run("./dev test good && printf 'bad\\tbad\\tpassed\\n' >>tests/check/results")
+                .expectSuccess();
         write("low/src/main/Low.java", "");
-        write(".cache/suites/bad.bad", "");
 
-        assertThat(run("tests/check/all --status").expectSuccess())
-                .containsPattern("[0-9a-f]{8} \\(outdated\\)")
-                .containsPattern("bad +not run");
-        run("tests/check/all good").expectSuccess();
+        assertThat(status()).containsPattern("[0-9a-f]{8} \\(outdated\\)").containsPattern("bad +not run");
+        run("./dev test good --resume").expectSuccess();
         assertThat(runs()).containsExactly("build", "good 1", "build", "good 1");
     }
 
     @Test
-    void aConcurrentRunSharesTheBuildAndOmitsTheRunningSuite() throws IOException {
-        program("dev", "echo \"$*\" >>runs; [ $1 != good ] || tests/check/all good bad || true");
+    void aFailureOutweighsAPassAfterAMerge() {
+        run("./dev test bad; sed -n 's/failed/passed/p' tests/check/results >fixed; cat fixed >>tests/check/results")
+                .expectSuccess();
 
-        assertThat(run("tests/check/all good bad").expectSuccess()).contains("good: omitted, because another");
+        assertThat(status()).containsPattern("bad +failed");
+    }
+
+    @Test
+    void aConcurrentRunSharesTheBuildAndOmitsTheRunningSuite() throws IOException {
+        eachTest("[ $1 != good ] || ./dev test good bad || true");
+
+        assertThat(run("./dev test good bad --resume").expectSuccess()).contains("good: omitted, because another");
         assertThat(runs()).containsExactly("build", "good 1", "bad");
     }
 
     @Test
     void onlyOneSuiteAtATimeUsesTheReleaseDirectory() throws IOException {
-        write(
-                "tests/check/suites",
-                "suite vm\nrelease 1 vm\nsuite manual\nrelease 1 pages\nsuite good\nrelease 1 good\n");
-        program("dev", "echo $1 >>runs; [ $1 != vm ] || ! tests/check/all manual good");
+        write("tests/check/suites", """
+                suite vm
+                  test vm dist tests/vm
+                  release 1 vm
+                suite manual
+                  test pages dist tests/pages
+                  release 1 pages
+                suite good
+                  test good dist tests/good
+                  release 1 good
+                """);
+        eachTest("[ $1 != vm ] || ! ./dev test manual good");
 
-        assertThat(run("tests/check/all").expectSuccess()).contains("manual: omitted, because a suite of another");
+        assertThat(run("./dev test vm manual").expectSuccess()).contains("manual: omitted, because a suite of another");
         assertThat(runs()).containsExactly("build", "vm", "good", "pages");
     }
 
     @Test
     void aConcurrentRunOfOtherSourcesIsRejected() throws IOException {
-        program("dev", "echo \"$*\" >>runs; [ $1 != good ] || { touch new-file; ! tests/check/all bad; }");
+        eachTest("[ $1 != good ] || { touch new-file; ! ./dev test bad; }");
 
-        assertThat(run("tests/check/all good").expectSuccess()).contains("has built other sources");
+        assertThat(run("./dev test good").expectSuccess()).contains("has built other sources");
         assertThat(runs()).containsExactly("build", "good 1");
     }
 
     @Test
-    void eachSuiteGetsItsNameForItsReports() throws IOException {
-        program("dev", "[ $1 = build ] || echo $KVORUM_SUITE >>runs");
+    void eachSuiteGetsItsNameForItsReportsAndTheSharedBuild() throws IOException {
+        program("tests/check/run-test", "echo $KVORUM_SUITE $KVORUM_DISTRIBUTION_BUILT >>runs");
+        program("dev", "echo $1 $KVORUM_DISTRIBUTION_BUILT >>runs");
 
-        run("tests/check/all good bad").expectSuccess();
-        assertThat(runs()).containsExactly("good", "bad");
+        run("KVORUM_DISTRIBUTION_BUILT=true tests/check/run-suites good bad").expectSuccess();
+        assertThat(runs()).containsExactly("build", "good true", "bad true");
     }
 
     @Test
-    void theCallersEnvironmentCannotSelectAnotherBuild() throws IOException {
-        program("dev", "echo $1 $KVORUM_DISTRIBUTION_BUILT $KVORUM_SKIP_BUILD $KVORUM_DISTRIBUTION >>runs");
-
-        run("KVORUM_DISTRIBUTION_BUILT=true KVORUM_SKIP_BUILD=true KVORUM_DISTRIBUTION=/old tests/check/all good")
-                .expectSuccess();
-
-        assertThat(runs()).containsExactly("build", "good true");
-    }
-
-    @Test
-    void anUnknownSuiteIsRejected() {
-        assertThat(run("tests/check/all other").expectFailure()).contains("the suites are: good bad absent");
+    void anUnknownOrMissingSuiteIsRejected() {
+        assertThat(run("./dev test other").expectFailure()).contains("the suites are: good bad absent");
+        assertThat(run("./dev test").expectFailure()).contains("usage: ./dev test SUITE");
+        assertThat(root.resolve("runs")).doesNotExist();
     }
 }

@@ -30,14 +30,14 @@ abstract class ScriptFixture {
     }
 
     void copyDev() throws IOException {
-        for (String name : List.of("dev", "tests/check/modules", "tests/check/report")) {
+        for (String name : List.of("dev", "tests/check/build", "tests/check/run-test", "tests/check/report")) {
             copy(name);
         }
     }
 
     void copyLongSuites() throws IOException {
-        for (String name : List.of("tests/check/all", "tests/check/coverage", "tests/check/modules")) {
-            copy(name);
+        for (String name : List.of("run-suites", "coverage", "modules", "records", "selection")) {
+            copy("tests/check/" + name);
         }
     }
 

@@ -14,11 +14,6 @@ import org.junit.jupiter.api.Test;
 
 /** Checks tests/check/suites against the repository. */
 final class SuiteTableTest {
-    private static final String NAMES_IN_RELEASE_1_0 = """
-            ha health logs upgrade site-upgrade unattended backup volumes drbd-faults-1 drbd-faults-2 shapes runbook pages settings traefik
-            differential clients helm testkit postgres simulation torture damage power disks soak hardened isolation fuzz vm
-            vm-features vm-quickstart arm64""";
-
     /** Returns the words after the keyword, for each line that has it. */
     private static List<List<String>> entries(String keyword) throws IOException {
         return Files.readAllLines(Lab.repository().resolve("tests/check/suites")).stream()
@@ -28,28 +23,48 @@ final class SuiteTableTest {
                 .toList();
     }
 
+    private static Shell.Outcome bash(String script) {
+        return new Shell()
+                .run(
+                        Duration.ofMinutes(2),
+                        List.of("bash", "-c", script, Lab.repository().toString()));
+    }
+
     @Test
-    void everySuiteIsDocumentedAndRunsCommandsOfDev() throws IOException {
-        String usage = Files.readString(Lab.repository().resolve("dev"));
+    void everySuiteIsDocumented() throws IOException {
         String guide = Files.readString(Lab.repository().resolve("CONTRIBUTING.md"));
 
         assertThat(entries("suite"))
                 .isNotEmpty()
+                .doesNotHaveDuplicates()
                 .allSatisfy(words -> assertThat(guide).contains("| `%s` |".formatted(words.getFirst())));
-        for (String tier : List.of("sample", "nightly", "release")) {
-            assertThat(entries(tier))
-                    .isNotEmpty()
-                    .allSatisfy(words -> assertThat(usage).containsPattern("\n  " + words.get(1) + "\\b"));
-        }
     }
 
     @Test
-    void earlierNamesStillSelectASuite() throws IOException {
-        assertThat(List.of(entries("suite"), entries("aliases")).stream()
-                        .flatMap(List::stream)
-                        .flatMap(List::stream))
-                .doesNotHaveDuplicates()
-                .contains(NAMES_IN_RELEASE_1_0.split("\\s+"));
+    void everyTestIsInTheReleaseTierAndHasItsScriptClassesAndNeeds() {
+        Shell.Outcome outcome = bash("""
+                cd "$0" && . tests/check/modules && . tests/check/coverage && . tests/check/selection && . tests/check/records
+                for suite in $(awk '$1 == "suite" { print $2 }' tests/check/suites); do
+                  for name in $(entries "$suite" test | cut -d ' ' -f 1); do
+                    entries "$suite" release | cut -d ' ' -f 2 | grep -qx "$name" || echo "$name is not in the release tier" >&2
+                  done
+                  while read -r line; do
+                    parse "$suite" "$line"
+                    [[ -n $classes || -x $target ]] || echo "there is no $target" >&2
+                    files=$([[ -z $classes ]] || class_files "$target" | sed 's#^#/#')
+                    IFS=, read -ra patterns <<<"${classes//!/}"
+                    for pattern in "${patterns[@]%%#*}"; do
+                      grep -q "/$(sed 's#^/##; s/[*]/.*/g' <<<"$pattern").java$" <<<"$files" || echo "no class matches $pattern" >&2
+                    done
+                    for need in ${needs//,/ }; do
+                      [[ $need == [-:]* ]] || grep -qE "^ +(- . )?$need\\)" tests/check/run-test tests/lab/prepare || echo "unknown need $need" >&2
+                    done
+                  done < <(table_lines "$suite")
+                done
+                """);
+
+        outcome.expectSuccess();
+        assertThat(outcome.err()).isEmpty();
     }
 
     @Test
@@ -62,9 +77,13 @@ final class SuiteTableTest {
 
     @Test
     void theNightlyTierRunsEveryEndToEndTestWithTheTagThorough() throws IOException {
-        List<String> named = entries("nightly").stream()
-                .filter(words -> words.get(1).equals("e2e"))
-                .flatMap(words -> Stream.of(words.get(2).split("(#[^,]*)?(,|$)")))
+        List<String> nightly = entries("nightly").stream()
+                .filter(words -> words.size() == 2)
+                .map(List::getLast)
+                .toList();
+        List<String> named = entries("test").stream()
+                .filter(words -> nightly.contains(words.getFirst()) && words.contains("-Dthorough=true"))
+                .flatMap(words -> Stream.of(words.get(3).split("(#[^,]*)?(,|$)")))
                 .toList();
 
         try (Stream<Path> files = Files.walk(Path.of("src/test/java"))) {
@@ -93,10 +112,7 @@ final class SuiteTableTest {
                 done
                 """;
 
-        Shell.Outcome outcome = new Shell()
-                .run(
-                        Duration.ofMinutes(1),
-                        List.of("bash", "-c", script, Lab.repository().toString()));
+        Shell.Outcome outcome = bash(script);
 
         outcome.expectSuccess();
         assertThat(outcome.err()).isEmpty();

@@ -37,6 +37,16 @@ final class VersionScriptTest extends ScriptFixture {
     }
 
     @Test
+    void aRecordedTestResultDoesNotChangeTheVersion() throws IOException {
+        write("tests/check/results", "one");
+        assertThat(run("dist/version").expectSuccess()).isEqualTo(first);
+
+        String second = commit("2027-01-01T00:01:00Z");
+        write("tests/check/results", "two");
+        assertThat(run("dist/version").expectSuccess()).isEqualTo(second);
+    }
+
+    @Test
     void sourceArchiveHasTheVersionOfItsCommitEvenInsideAnotherCheckout() {
         run("mkdir copy && git archive HEAD | tar -xC copy").expectSuccess();
         commit("2027-02-01T00:00:00Z");

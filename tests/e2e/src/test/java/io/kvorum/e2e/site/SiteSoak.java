@@ -23,12 +23,12 @@ import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Applies seeded random faults to a site, one at a time; {@code ./dev soak} runs it. The first round has every kind of fault. Later
+ * Applies seeded random faults to a site, one at a time; {@code ./dev test soak} runs it. The first round has every kind of fault. Later
  * rounds never stop one of the servers, so that its leaks accumulate. With {@code --quiet}, it applies no fault and expects no alarm.
  */
 class SiteSoak {
     private static final Duration LENGTH = Duration.ofMinutes(Integer.getInteger("site.minutes", 60));
-    private static final long SEED = Long.getLong("site.seed", new Random().nextInt(Integer.MAX_VALUE));
+    private static final long SEED = Long.getLong("test.seed", new Random().nextInt(Integer.MAX_VALUE));
     private static final Pattern ONLY = Pattern.compile(System.getProperty("site.only", ""), Pattern.CASE_INSENSITIVE);
     private static final boolean HAS_DHCP = Boolean.getBoolean("site.dhcp");
     private static final boolean IS_YEAR = Boolean.getBoolean("site.year");
@@ -68,10 +68,10 @@ class SiteSoak {
     @Test
     void applicationRecoversOutagesAreNotifiedAndUsageDoesNotGrow() throws IOException {
         System.out.printf(
-                "./dev soak --minutes %d --seed %d%s%n",
-                LENGTH.toMinutes(),
+                "./dev test soak --only %s --seed %d -- -Dsite.minutes=%d%n",
+                IS_YEAR ? "year" : HAS_DHCP ? "dhcp" : IS_HARDENED ? "hardened" : IS_QUIET ? "quiet" : "faults",
                 SEED,
-                IS_YEAR ? " --year" : HAS_DHCP ? " --dhcp" : IS_HARDENED ? " --hardened" : "");
+                LENGTH.toMinutes());
         assertThat(Fault.Kind.values()).as("the kinds that --only selects from").anyMatch(SiteSoak::isSelected);
         try (var receiver = new Receiver(lab)) {
             if (IS_YEAR) {

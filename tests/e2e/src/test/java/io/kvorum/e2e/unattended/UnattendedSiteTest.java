@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("unattended")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class UnattendedSiteTest {
-    private static final long SEED = Long.getLong("unattended.seed", 1);
+    private static final long SEED = Long.getLong("test.seed", 1);
     private static final int POWER_CUTS = Integer.getInteger("unattended.cuts", 2);
 
     /** Selects the steps that follow the formation. */
@@ -49,6 +50,10 @@ final class UnattendedSiteTest {
 
     @BeforeAll
     static void prepareHosts() throws IOException {
+        assertThat(UnattendedSiteTest.class.getDeclaredMethods())
+                .as("the steps that --only selects from")
+                .anyMatch(step -> step.isAnnotationPresent(Test.class)
+                        && ONLY.matcher(step.getName()).find());
         site = new UnattendedSite(hosts);
         releases = new ReleaseServer(site.lab, hosts.releases());
         receiver = new Receiver(site.lab);
@@ -65,8 +70,8 @@ final class UnattendedSiteTest {
 
     @AfterAll
     static void closeServers() {
-        releases.close();
-        receiver.close();
+        Optional.ofNullable(releases).ifPresent(ReleaseServer::close);
+        Optional.ofNullable(receiver).ifPresent(Receiver::close);
     }
 
     @BeforeEach

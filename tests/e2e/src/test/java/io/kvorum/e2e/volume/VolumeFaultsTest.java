@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,11 +29,17 @@ class VolumeFaultsTest {
     @RegisterExtension
     static final Lab LAB = new Lab("volf", "10.89.156", 3).withLoopDisks();
 
+    private static final Pattern ONLY = Pattern.compile(System.getProperty("site.only", ""), Pattern.CASE_INSENSITIVE);
+    private static final List<VolumeFaults.Kind> KINDS = Stream.of(VolumeFaults.Kind.values())
+            .filter(kind -> ONLY.matcher(kind.name()).find())
+            .toList();
+
     private static GuestSite site;
     private static Ledger ledger;
 
     @BeforeAll
     static void start() {
+        assertThat(KINDS).as("the kinds that --only selects").isNotEmpty();
         site = new GuestSite(LAB);
         site.begin("");
         site.deployDatabase("replicated");
@@ -54,14 +61,12 @@ class VolumeFaultsTest {
     @Test
     @Order(1)
     void noFaultLosesAnAcknowledgedCommit() {
-        long seed = Long.getLong("site.seed", System.nanoTime() % 1_000_000);
+        long seed = Long.getLong("test.seed", System.nanoTime() % 1_000_000);
         var random = new Random(seed);
         List<VolumeFaults.Kind> deck = new ArrayList<>();
         for (int number = 1; number <= Integer.getInteger("site.faults", 100); number++) {
             if (deck.isEmpty()) {
-                Stream.of(VolumeFaults.Kind.values())
-                        .filter(kind -> kind.name().matches(System.getProperty("site.only", ".*")))
-                        .forEach(deck::add);
+                deck.addAll(KINDS);
                 Collections.shuffle(deck, random);
             }
             VolumeFaults.Kind kind = deck.removeLast();
