@@ -93,6 +93,7 @@ final class JoinRoutes {
     }
 
     private void bootstrapData(SupervisorCaller caller, Exchange exchange) throws IOException {
+        JoinerRelease.requireSupported(exchange);
         noteAddress(caller, exchange);
         exchange.respond(200, "application/json", new BootstrapFiles(parts.serverDirectory()).read());
     }

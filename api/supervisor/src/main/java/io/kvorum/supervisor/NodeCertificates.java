@@ -73,7 +73,11 @@ final class NodeCertificates {
         }
     }
 
+    /** A node that has joined can renew its certificate with any release, because its pods depend on that. */
     void clientKubelet(SupervisorCaller caller, Exchange exchange) throws IOException {
+        if (exchange.peerCertificates().isEmpty()) {
+            JoinerRelease.requireSupported(exchange);
+        }
         respond(caller, exchange, certificates.clientCa(), () -> identities.kubelet(exchange));
     }
 

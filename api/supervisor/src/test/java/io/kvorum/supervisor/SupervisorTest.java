@@ -6,6 +6,7 @@ import io.kvorum.http.Endpoint;
 import io.kvorum.http.Headers;
 import io.kvorum.http.LocalCall;
 import io.kvorum.http.RequestAudit;
+import io.kvorum.model.release.ReleaseWindow;
 import io.kvorum.pki.ApiServerNames;
 import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.CertificateRequest;
@@ -211,6 +212,28 @@ class SupervisorTest {
             assertThat(get(path, "node", "for-agents").status()).as(path).isEqualTo(403);
         }
         assertThat(get("/db/further", "server", "for-servers").body()).isEqualTo("f");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Kvorum-Version, v1.36.0+kvorum2060.02e6280a, true",
+        "User-Agent, Java-http-client/25.0.3, true",
+        "Kvorum-Version, " + ReleaseWindow.PREVIOUS_VERSION + ", false",
+        "User-Agent, Java/25.0.3, false",
+        "User-Agent, Go-http-client/1.1, false"
+    })
+    void aNodeOutsideTheReleaseWindowCannotJoin(String header, String value, boolean isRefused) throws IOException {
+        for (String path : List.of("/v1-k3s/server-bootstrap", "/v1-k3s/client-kubelet.crt")) {
+            Headers headers = headers("server", "for-servers")
+                    .set(header, value)
+                    .set("k3s-Node-Name", "till")
+                    .set("k3s-Node-Password", "password");
+
+            Answer answer = call("GET", path, headers, new byte[0]);
+
+            assertThat(answer.status()).as(path).isEqualTo(isRefused ? 409 : 200);
+            assertThat(answer.body().contains("first upgrade it to")).isEqualTo(isRefused);
+        }
     }
 
     @Test

@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the certificates and the token of a running server: renews certificates, rotates the CAs and the token, and saves the
@@ -40,18 +39,11 @@ public final class Certificates implements ServerComponent, ServingNames {
 
     /**
      * @param dataDirectory the data directory, such as {@code /var/lib/rancher/k3s}
-     * @param token the configured password or full token; null for none
      * @param isStrictAboutNames true if no SANs are added to the API server certificate at run time
      */
-    public record Settings(Path dataDirectory, @Nullable String token, boolean isStrictAboutNames) {
+    public record Settings(Path dataDirectory, boolean isStrictAboutNames) {
         Path serverDirectory() {
             return dataDirectory.resolve("server");
-        }
-
-        /** Hides the token. */
-        @Override
-        public String toString() {
-            return "Settings[%s]".formatted(dataDirectory);
         }
     }
 
@@ -126,7 +118,6 @@ public final class Certificates implements ServerComponent, ServingNames {
         var files = new BootstrapFiles(settings.serverDirectory());
         files.backUp();
         parts.started("bootstrap data", new BootstrapDataWriter(store, files, token::password));
-        parts.started("correction of a numeric token", NumericTokenCorrection.start(token, settings.token()));
         parts.started("CA rotation", authorities).start();
         parts.started("certificate renewal", renewal).start();
     }

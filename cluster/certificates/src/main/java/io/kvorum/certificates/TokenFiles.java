@@ -40,7 +40,7 @@ public final class TokenFiles {
                     "the token's CA hash belongs to another cluster; this server's CA hash is " + hash + OTHER_CLUSTER);
         }
         ServerToken present = present(serverDirectory, wanted);
-        if (present != null && wanted != null && !isSame(present, wanted)) {
+        if (present != null && wanted != null && !present.hasPassword(wanted.password())) {
             if (!new FormerTokens(serverDirectory).contains(wanted.password())) {
                 throw new OperatorError("this cluster was created with a different token; start with the token in "
                         + file + OTHER_CLUSTER);
@@ -89,17 +89,6 @@ public final class TokenFiles {
         }
     }
 
-    /**
-     * Returns true if the tokens have the same password, or if the present password is the number that YAML parsed from the wanted one;
-     * {@link NumericTokenCorrection} corrects such a password.
-     */
-    private static boolean isSame(ServerToken present, ServerToken wanted) {
-        return present.hasPassword(wanted.password())
-                || NumericTokenCorrection.numberIn(wanted.password())
-                        .filter(present::hasPassword)
-                        .isPresent();
-    }
-
     /** Returns true if the hash is that of the current server CA, or of a previous CA that cross-signed the current one. */
     private static boolean isPinned(String hash, String serverCaPem) {
         return hash.equalsIgnoreCase(ServerToken.hash(serverCaPem))
@@ -113,7 +102,7 @@ public final class TokenFiles {
         if (!Files.exists(file)) {
             return ServerTokenFile.read(serverDirectory)
                     .filter(backup -> wanted == null
-                            || isSame(backup, wanted)
+                            || backup.hasPassword(wanted.password())
                             || new FormerTokens(serverDirectory).contains(wanted.password()))
                     .orElse(null);
         }
@@ -126,7 +115,7 @@ public final class TokenFiles {
                 .filter(text -> text.strip().endsWith("::server:" + wanted.password()))
                 .isPresent();
         return ServerTokenFile.read(serverDirectory)
-                .filter(stored -> !isConfirmed || isSame(stored, wanted))
+                .filter(stored -> !isConfirmed || stored.hasPassword(wanted.password()))
                 .orElse(null);
     }
 

@@ -1,13 +1,11 @@
 package io.kvorum.datastore;
 
-import io.kvorum.certificates.NumericTokenCorrection;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.jraft.storage.RestoredLog;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Revision;
-import io.kvorum.pki.BootstrapCipher;
 import io.kvorum.raft.Member;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
@@ -205,19 +203,8 @@ public final class ClusterReset {
             case SnapshotBootstrapData.Unfit unfit ->
                 throw new OperatorError(
                         ("the token does not match this snapshot, which was taken with a different token (%s, not %s); "
-                                        + "pass the original token with --token%s")
-                                .formatted(
-                                        String.join(", ", unfit.present()),
-                                        unfit.tried(),
-                                        numberAmong(unfit, password)));
+                                        + "pass the original token with --token")
+                                .formatted(String.join(", ", unfit.present()), unfit.tried()));
         };
-    }
-
-    /** Suggests the token's numeric form if the snapshot was taken while the token was parsed as a number. */
-    private static String numberAmong(SnapshotBootstrapData.Unfit unfit, Optional<String> password) {
-        return password.flatMap(NumericTokenCorrection::numberIn)
-                .filter(number -> unfit.present().stream().anyMatch(BootstrapCipher.storageKey(number)::endsWith))
-                .map("="::concat)
-                .orElse("");
     }
 }

@@ -158,6 +158,7 @@ public final class ServerJoin {
         TrustedCluster cluster = TrustedCluster.find(server, token);
         ServerClient client = cluster.client();
         rejectOtherSettings(settings, cluster.token(), client.get("/v1-k3s/config", SharedSettings.class));
+        ClusterRelease.FOR_SERVER.requireSupported(client);
         precondition.check(client);
         MemberList info = client.get(MemberList.PATH, MemberList.class);
         new BootstrapFiles(settings.directory())

@@ -14,9 +14,15 @@ import java.util.function.UnaryOperator;
 /** The operations of servers on the {@link SiteState}. Thread-safe. */
 public final class SiteRecord {
     private final SharedRecord<SiteState> record;
+    private final ConfirmedRelease release;
 
     public SiteRecord(Store store) {
         this.record = SiteState.in(store);
+        this.release = new ConfirmedRelease(store);
+    }
+
+    public ConfirmedRelease release() {
+        return release;
     }
 
     /** Reads this server's replica, which may be outdated. */

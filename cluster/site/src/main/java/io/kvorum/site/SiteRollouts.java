@@ -49,8 +49,12 @@ public final class SiteRollouts implements ServerComponent {
     /** @param rollout the running or the last one */
     public record Progress(@Nullable Rollout rollout) {}
 
-    /** A node's report for the rollout with this ID. */
-    public record Posted(String id, @Nullable NodeReport report) {}
+    /**
+     * A node's report for the rollout with this ID.
+     *
+     * @param confirmed the node's version; empty while it may roll back
+     */
+    public record Posted(String id, @Nullable NodeReport report, String confirmed) {}
 
     /** This server's view of the cluster. */
     public record Server(Store store, ClusterApi api, String clusterId, InstantSource clock) {}
@@ -101,6 +105,9 @@ public final class SiteRollouts implements ServerComponent {
         isActive = isLeader && record.peek().active().isPresent();
         if (!isActive) {
             checkChannel();
+            if (isLeader && !isActive) {
+                record.release().advance(planner.status());
+            }
             return;
         }
         Optional<Rollout> active = record.read().active();
@@ -213,6 +220,9 @@ public final class SiteRollouts implements ServerComponent {
         Posted posted = body(exchange, Posted.class);
         if (posted.report() != null && caller.nodeName() != null) {
             record.report(posted.id(), caller.nodeName(), posted.report());
+        }
+        if (caller.nodeName() != null) {
+            record.release().confirm(caller.nodeName(), posted.confirmed());
         }
         ServerJson.respond(exchange, 200, progress(record.read()));
     }

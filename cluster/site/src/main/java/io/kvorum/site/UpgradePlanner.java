@@ -1,6 +1,7 @@
 package io.kvorum.site;
 
 import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.release.ReleaseWindow;
 import io.kvorum.site.release.Release;
 import io.kvorum.site.release.ReleaseSource;
 import io.kvorum.status.ClusterStatus;
@@ -38,6 +39,7 @@ public record UpgradePlanner(
         SiteRecord.requireIdle(state);
         String version = request.version().isEmpty() ? source.versionOf(request.channel()) : request.version();
         ClusterStatus current = status.get();
+        requireWindow(version, current);
         List<String> nodes = nodesOf(current, true, running -> Release.isNewer(version, running));
         Rollout last = state.rollout();
         boolean isDone = last != null
@@ -75,8 +77,29 @@ public record UpgradePlanner(
                 nodes);
     }
 
+    /** An acknowledgement does not lift this. The new release checks its own window, on each node. */
+    private static void requireWindow(String version, ClusterStatus status) {
+        if (ReleaseWindow.PREVIOUS.isNewerThan(version)) {
+            throw new RequestRejected(
+                    400,
+                    "%s is too old: a site can return only to %s".formatted(version, ReleaseWindow.PREVIOUS_VERSION));
+        }
+        versionsOf(status, true)
+                .forEach((node, running) -> ReleaseWindow.refusal("node " + node, running)
+                        .ifPresent(reason -> {
+                            throw new RequestRejected(400, reason);
+                        }));
+    }
+
     /** Orders the nodes whose version matches: the leader is the last server, and agents follow. */
     public static List<String> nodesOf(ClusterStatus status, boolean includesAgents, Predicate<String> version) {
+        Map<String, String> versions = versionsOf(status, includesAgents);
+        versions.values().removeIf(version.negate());
+        return List.copyOf(versions.keySet());
+    }
+
+    /** The version of a server that is down is empty, unless it has a Node. */
+    static Map<String, String> versionsOf(ClusterStatus status, boolean includesAgents) {
         Map<String, String> versions = new LinkedHashMap<>();
         status.servers().stream()
                 .sorted(Comparator.comparing(
@@ -85,8 +108,7 @@ public record UpgradePlanner(
         if (includesAgents) {
             status.nodes().forEach(node -> versions.putIfAbsent(node.name(), node.version()));
         }
-        versions.values().removeIf(version.negate());
-        return List.copyOf(versions.keySet());
+        return versions;
     }
 
     /** @throws RequestRejected if one of the nodes is down, even if that is acknowledged */

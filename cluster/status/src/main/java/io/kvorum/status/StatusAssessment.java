@@ -3,6 +3,7 @@ package io.kvorum.status;
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.HealthProblem.Severity;
 import io.kvorum.model.health.ProblemKind;
+import io.kvorum.model.release.ReleaseWindow;
 import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.status.ClusterStatus.Health;
 import io.kvorum.status.ClusterStatus.RestoreTest;
@@ -99,6 +100,7 @@ final class StatusAssessment {
         problems.addAll(workloadProblems());
         reports().forEach(report -> waitingPods(report).ifPresent(problems::add));
         problems.addAll(ofNodes.others());
+        problems.addAll(releaseProblems());
         Stream.of(
                         serverCountProblem(),
                         quotaProblem(),
@@ -112,6 +114,17 @@ final class StatusAssessment {
         WorkloadMonitor.Report workloads = seen.workloads();
         problems.removeIf(problem -> workloads != null && ServiceMonitor.isConsequence(problem, workloads));
         return problems;
+    }
+
+    private List<HealthProblem> releaseProblems() {
+        Map<String, String> versions = new TreeMap<>();
+        nodes.forEach(node -> versions.put(node.name(), node.version()));
+        reports().forEach(report -> versions.put(report.name(), report.version()));
+        return versions.entrySet().stream()
+                .flatMap(node -> ReleaseWindow.refusal("Node " + node.getKey(), node.getValue())
+                        .map(reason -> ProblemKind.RELEASE_UNSUPPORTED.of(node.getKey(), reason + "."))
+                        .stream())
+                .toList();
     }
 
     private boolean isAcknowledged(HealthProblem problem) {

@@ -59,6 +59,19 @@ final class StatusCollectorTest extends ThreeServerFixture {
     }
 
     @Test
+    void aNodeOutsideTheReleaseWindowIsAProblemWithItsStep() {
+        nodes.add(NodeState.of(JsonMapper.shared().readTree("""
+                {"metadata": {"name": "till"}, "status": {"conditions": [{"type": "Ready", "status": "True"}],
+                 "nodeInfo": {"kubeletVersion": "v1.36.0+kvorum2060.02e6280a"}}}""")));
+
+        assertThat(collect().problems())
+                .singleElement()
+                .asString()
+                .startsWith("Node till runs v1.36.0+kvorum2060.02e6280a")
+                .contains("first upgrade it to");
+    }
+
+    @Test
     void aProblemOfAPackagedComponentDegradesTheCluster() {
         addonProblems = List.of(ProblemKind.INGRESS_ROLLOUT_STALLED.of("", "Traefik's rollout does not finish"));
 

@@ -284,9 +284,6 @@ public final class NodeRuntime implements AutoCloseable {
                 repair(isFirst);
             }
             archives.importNew();
-            if (isFirst) {
-                attempt(() -> archives.releaseStandInNames(cri.records().all()));
-            }
         } finally {
             if (isFirst) {
                 imported.countDown();

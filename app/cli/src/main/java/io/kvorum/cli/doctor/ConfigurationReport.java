@@ -23,7 +23,11 @@ public final class ConfigurationReport {
     public static List<Finding> ofThisHost() {
         List<Invocation> nodes = nodes();
         if (!nodes.isEmpty()) {
-            return nodes.stream().flatMap(node -> check(node).stream()).toList();
+            return nodes.stream()
+                    .flatMap(node -> Stream.concat(
+                            UpgradeObstacles.of(node, node.settings(NodeSettings.CONFIG_FILE)).stream(),
+                            check(node).stream()))
+                    .toList();
         }
         boolean hasFiles =
                 Files.exists(NodeSettings.CONFIG_FILE) || Files.exists(Path.of(NodeSettings.CONFIG_FILE + ".d"));

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 /** Reads the flags and variables of the systemd and OpenRC services of Kvorum and K3s. Stateless. */
 final class InstalledServices {
     private static final Pattern EXEC_START = Pattern.compile("(?m)^ExecStart=\\S+\\s(.*)$");
+    private static final Pattern PROGRAM = Pattern.compile("(?m)^(?:ExecStart|command)=[\"']?(/[^\\s\"']+)");
     private static final Pattern ENVIRONMENT = Pattern.compile("(?m)^Environment=(.*)$");
     private static final Pattern ENVIRONMENT_FILE = Pattern.compile("(?m)^EnvironmentFile=-?(\\S+)");
     private static final Pattern REFERENCE = Pattern.compile("\\$\\$|\\$\\{(\\w+)}");
@@ -35,6 +36,15 @@ final class InstalledServices {
                         list(etc.resolve("init.d"), "k3s.*").stream())
                 .flatMap(file -> read(etc, file).stream())
                 .toList();
+    }
+
+    /** Returns the binary that a service starts; empty if the node is no service. */
+    static Optional<Path> programOf(Invocation node) {
+        return Optional.of(node.source())
+                .filter(source -> source.startsWith("/"))
+                .map(file -> last(PROGRAM, text(Path.of(file))))
+                .filter(program -> !program.isEmpty())
+                .map(Path::of);
     }
 
     /** @param file a systemd unit or an OpenRC script */

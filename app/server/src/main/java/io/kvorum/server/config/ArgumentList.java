@@ -1,10 +1,8 @@
 package io.kvorum.server.config;
 
 import io.kvorum.model.argument.ComponentArgument;
-import io.kvorum.model.argument.ValueCheck;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -35,8 +33,6 @@ final class ArgumentList {
     private final List<ComponentArgument> declared;
     private final Map<String, String> computedDefaults;
     private final SortedMap<String, String> values = new TreeMap<>();
-    /** The values as earlier releases read them: without {@code +=} and {@code -=}, and with only the last of a repeated list. */
-    private final Map<String, String> plainValues = new TreeMap<>();
 
     ArgumentList(List<ComponentArgument> declared, String clusterDomain) {
         this.declared = declared;
@@ -59,10 +55,6 @@ final class ArgumentList {
         String modifier = Optional.ofNullable(parts.group(2)).orElse("");
         String value = Optional.ofNullable(parts.group(3)).orElse("true");
         String separator = separator(key);
-        if (modifier.isEmpty()) {
-            plainValues.merge(
-                    key, value, (first, last) -> separator.equals("\n") ? join(first, separator, last) : last);
-        }
         String earlier = values.getOrDefault(key, modifier.isEmpty() || separator.isEmpty() ? "" : defaultOf(key));
         if (earlier.isEmpty()) {
             values.put(key, value);
@@ -74,19 +66,6 @@ final class ArgumentList {
 
     SortedMap<String, String> values() {
         return new TreeMap<>(values);
-    }
-
-    /** Returns the keys whose combined value no check has tested, so that an invalid one would stop the node. */
-    List<String> uncheckedCombinations() {
-        return declared.stream()
-                .filter(argument -> argument.check().equals(ValueCheck.NONE))
-                .map(ComponentArgument::name)
-                .filter(key -> !Objects.equals(values.get(key), plainValues.get(key)))
-                .toList();
-    }
-
-    Optional<String> plainValue(String key) {
-        return Optional.ofNullable(plainValues.get(key));
     }
 
     Optional<ComponentArgument> declaration(String key) {

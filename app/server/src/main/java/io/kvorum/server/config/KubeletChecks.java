@@ -1,7 +1,6 @@
 package io.kvorum.server.config;
 
 import io.kvorum.apiserver.admission.identity.NodeLabels;
-import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.config.KubeletFiles;
 import io.kvorum.kubelet.config.KubeletOption;
 import io.kvorum.kubelet.config.KubeletOptions;
@@ -23,13 +22,9 @@ final class KubeletChecks {
                 : option.check();
     }
 
-    /** Reports the settings that are invalid together, or do not fit the node's name or address. */
+    /** Reports the settings that do not fit the node's name or address. */
     static void report(Settings settings, String node, List<String> addresses) {
         NodePaths paths = NodePaths.under(settings.get(NodeOptions.DATA_DIR));
-        var _ = settings.revertInvalidCombinations(
-                NodeOptions.KUBELET_ARG,
-                () -> KubeletConfig.Limits.of(
-                        KubeletFiles.with(settings.arguments(NodeOptions.KUBELET_ARG), paths.kubeletConfigs())));
         KubeletSettings kubelet;
         try {
             kubelet = KubeletFiles.with(settings.arguments(NodeOptions.KUBELET_ARG), paths.kubeletConfigs());

@@ -102,7 +102,7 @@ public final class NodeOptions {
     static final Option<Boolean> ROOTLESS =
             NODE.flag("rootless", BOOLEAN).ignored().help("Run without root privileges");
 
-    static final Option<String> CONTAINER_RUNTIME_ENDPOINT = RUNTIME.flag("container-runtime-endpoint", STRING)
+    public static final Option<String> CONTAINER_RUNTIME_ENDPOINT = RUNTIME.flag("container-runtime-endpoint", STRING)
             .check(ValueCheck.of(RuntimeEndpoints::socket))
             .help("Socket of an external container runtime");
     static final Option<String> IMAGE_SERVICE_ENDPOINT = RUNTIME.flag("image-service-endpoint", STRING)
@@ -119,7 +119,7 @@ public final class NodeOptions {
     static final Option<String> PAUSE_IMAGE = RUNTIME.flag("pause-image", STRING)
             .defaultValue("docker.io/rancher/mirrored-pause:3.6")
             .help("Image of the pod sandbox");
-    static final Option<String> SNAPSHOTTER = RUNTIME.flag("snapshotter", STRING)
+    public static final Option<String> SNAPSHOTTER = RUNTIME.flag("snapshotter", STRING)
             .defaultValue(ContainerDefaults.USUAL.snapshotter())
             .help("containerd snapshotter");
     static final Option<Path> PRIVATE_REGISTRY = RUNTIME.flag("private-registry", PATH)

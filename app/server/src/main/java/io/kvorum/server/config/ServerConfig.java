@@ -55,7 +55,6 @@ public record ServerConfig(
         NodeSettings node,
         boolean runsAgent,
         ServerRoles roles,
-        DeferredFlags deferredFlags,
         List<String> disabled,
         Optional<Boolean> hasDnsPods,
         Path localVolumes,
@@ -386,6 +385,6 @@ public record ServerConfig(
     }
 
     public Certificates.Settings certificates() {
-        return new Certificates.Settings(dataDir, tokens.token(), listener.isStrictAboutNames());
+        return new Certificates.Settings(dataDir, listener.isStrictAboutNames());
     }
 }

@@ -2,7 +2,6 @@ package io.kvorum.server.config;
 
 import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.kvorum.apiserver.admission.identity.NodeLabels;
-import io.kvorum.controlplane.ApiSettings;
 import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.externaletcd.ExternalEtcdConfig;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
@@ -73,29 +72,15 @@ public final class ServerConfigReader {
         var reader = new ServerConfigReader(settings, machine);
         ServerConfig config = reader.read();
         settings.rejectIfProblematic();
-        ServerConfig effective = reader.revertInvalidCombinations(config) ? reader.read() : config;
-        if (IpFamily.IPV6.first(effective.network().clusterCidrs()).isPresent()) {
+        if (IpFamily.IPV6.first(config.network().clusterCidrs()).isPresent()) {
             // The default size of a node's range may not fit.
-            effective.controlPlane().rejectInvalidComponentArguments();
+            config.controlPlane().rejectInvalidComponentArguments();
         }
-        return effective;
-    }
-
-    private boolean revertInvalidCombinations(ServerConfig config) {
-        boolean isChanged = settings.revertInvalidCombinations(ServerOptions.KUBE_APISERVER_ARG, () -> {
-            var _ = ApiSettings.of(config.controlPlane());
-            var _ = ApiSettings.tls(config.apiserverArguments());
-        });
-        for (Option<String> option : List.of(ServerOptions.ETCD_ARG, ServerOptions.KUBE_CONTROLLER_MANAGER_ARG)) {
-            isChanged |= settings.revertInvalidCombinations(
-                    option, () -> config.controlPlane().rejectInvalidComponentArguments());
-        }
-        return isChanged;
+        return config;
     }
 
     private ServerConfig read() {
-        DeferredFlags deferred = DeferredFlags.read(settings);
-        ServerRoles roles = ServerRoles.read(settings, history.data(), deferred);
+        ServerRoles roles = ServerRoles.read(settings, history.data());
         boolean runsAgent = !settings.isOn(ServerOptions.DISABLE_AGENT) && !roles.isWitness();
         var networks = new NetworkReader(settings, history);
         ClusterNetwork network = networks.read();
@@ -115,18 +100,17 @@ public final class ServerConfigReader {
         Path dataDir = settings.get(NodeOptions.DATA_DIR).toAbsolutePath();
         return new ServerConfig(
                 dataDir,
-                listener(node, bindAddress, deferred),
+                listener(node, bindAddress),
                 new Tokens(
                         secret(ServerOptions.TOKEN, ServerOptions.TOKEN_FILE),
                         secret(ServerOptions.AGENT_TOKEN, ServerOptions.AGENT_TOKEN_FILE)),
-                cluster(network, deferred),
+                cluster(network),
                 datastore(dataDir),
                 kubeconfig(),
                 network,
                 node,
                 runsAgent,
                 roles,
-                deferred,
                 disabled(),
                 settings.isSet(ServerOptions.COREDNS_PODS)
                         ? Optional.of(settings.isOn(ServerOptions.COREDNS_PODS))
@@ -252,12 +236,10 @@ public final class ServerConfigReader {
         return new Recovery(isReset, snapshot);
     }
 
-    private Listener listener(NodeSettings node, String bindAddress, DeferredFlags deferred) {
+    private Listener listener(NodeSettings node, String bindAddress) {
         int port = settings.get(ServerOptions.HTTPS_LISTEN_PORT);
         List<String> virtualAddresses = virtualAddresses(node, bindAddress);
-        Optional<String> external = IpFamily.of(node.address())
-                .first(node.externalAddresses())
-                .filter(_ -> !deferred.includes(NodeOptions.NODE_EXTERNAL_IP));
+        Optional<String> external = IpFamily.of(node.address()).first(node.externalAddresses());
         return new Listener(
                 bindAddress,
                 port,
@@ -334,7 +316,7 @@ public final class ServerConfigReader {
         return pool;
     }
 
-    private Cluster cluster(ClusterNetwork network, DeferredFlags deferred) {
+    private Cluster cluster(ClusterNetwork network) {
         return new Cluster(
                 server(),
                 settings.isOn(ServerOptions.CLUSTER_INIT)
@@ -342,7 +324,7 @@ public final class ServerConfigReader {
                         || (settings.isSet(ServerOptions.BOOTSTRAP_EXPECT) && !settings.isSet(ServerOptions.SERVER)),
                 settings.get(ServerOptions.FLANNEL_BACKEND),
                 !settings.isOn(ServerOptions.DISABLE_KUBE_PROXY),
-                deferred.isOn(settings, ServerOptions.FLANNEL_EXTERNAL_IP),
+                settings.isOn(ServerOptions.FLANNEL_EXTERNAL_IP),
                 critical(network));
     }
 

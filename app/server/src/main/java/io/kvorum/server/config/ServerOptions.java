@@ -81,7 +81,7 @@ public final class ServerOptions {
             .scope(Scope.SITE)
             .help("Unused IP addresses for Services that request a dedicated one, such as 10.0.0.200-10.0.0.220");
 
-    static final Option<String> TOKEN = CLUSTER.flag("token", SECRET)
+    public static final Option<String> TOKEN = CLUSTER.flag("token", SECRET)
             .alias("t")
             .variable("K3S_TOKEN")
             .onAgent(Support.SUPPORTED)
@@ -204,7 +204,7 @@ public final class ServerOptions {
             .alias("kube-cloud-controller-arg")
             .ignored()
             .help("Cloud controller manager argument, as key=value");
-    static final Option<String> DISABLE = COMPONENTS
+    public static final Option<String> DISABLE = COMPONENTS
             .flag("disable", LIST)
             .scope(Scope.SITE)
             .help(
@@ -234,7 +234,7 @@ public final class ServerOptions {
     static final Option<Boolean> DISABLE_ETCD = COMPONENTS
             .flag("disable-etcd", BOOLEAN)
             .help("Do not run an etcd member, and use those of the cluster at --server");
-    static final Option<Boolean> WITNESS = COMPONENTS
+    public static final Option<Boolean> WITNESS = COMPONENTS
             .flag("witness", BOOLEAN)
             .help("Run only an etcd member, as the third vote for two servers; it stores the cluster's data");
     static final Option<Boolean> DISABLE_AGENT =

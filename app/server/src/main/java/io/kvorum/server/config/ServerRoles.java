@@ -18,7 +18,7 @@ public record ServerRoles(boolean isWitness, boolean servesApi, boolean usesRemo
     }
 
     /** A flag that cannot apply is reported and does not stop the server, because a change of roles must not take a site down. */
-    static ServerRoles read(Settings settings, LocalData data, DeferredFlags deferred) {
+    static ServerRoles read(Settings settings, LocalData data) {
         if (settings.isOn(ServerOptions.WITNESS)) {
             checkWitness(settings, data);
             return new ServerRoles(true, false, false, Set.of());
@@ -30,15 +30,15 @@ public record ServerRoles(boolean isWitness, boolean servesApi, boolean usesRemo
                         || settings.isOn(ServerOptions.CLUSTER_INIT)
                         || settings.isSet(ServerOptions.BOOTSTRAP_EXPECT)
                         || (settings.isSet(ServerOptions.SERVER) && !hasOtherDatastore(settings, data)));
-        boolean servesApi = !deferred.isOn(settings, ServerOptions.DISABLE_APISERVER)
+        boolean servesApi = !settings.isOn(ServerOptions.DISABLE_APISERVER)
                 || !applies(
                         settings,
                         ServerOptions.DISABLE_APISERVER,
                         hasEtcd ? "" : "it needs a server that runs embedded etcd");
         Set<LeaderRole> roles = EnumSet.allOf(LeaderRole.class);
         roles.removeIf(role -> switch (role) {
-            case CONTROLLERS -> deferred.isOn(settings, ServerOptions.DISABLE_CONTROLLER_MANAGER);
-            case SCHEDULER -> deferred.isOn(settings, ServerOptions.DISABLE_SCHEDULER);
+            case CONTROLLERS -> settings.isOn(ServerOptions.DISABLE_CONTROLLER_MANAGER);
+            case SCHEDULER -> settings.isOn(ServerOptions.DISABLE_SCHEDULER);
             case ADDONS -> !servesApi;
         });
         return new ServerRoles(false, servesApi, usesRemoteEtcd, roles);

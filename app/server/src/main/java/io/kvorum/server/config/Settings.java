@@ -198,37 +198,6 @@ public final class Settings {
         return arguments;
     }
 
-    /**
-     * Reports combined arguments that fail the component's validation, and replaces them with the values that earlier releases used.
-     *
-     * @param validation runs only if there are such arguments, and throws {@link OperatorError}
-     * @return true if {@link #arguments} has changed
-     */
-    boolean revertInvalidCombinations(Option<?> option, Runnable validation) {
-        if (!isSet(option)) {
-            return false;
-        }
-        ArgumentList list = argumentList(option);
-        List<String> keys = list.uncheckedCombinations();
-        try {
-            if (!keys.isEmpty()) {
-                validation.run();
-            }
-            return false;
-        } catch (OperatorError e) {
-            Map<String, String> reverted = new TreeMap<>(arguments(option));
-            for (String key : keys) {
-                reverted.compute(key, (_, _) -> list.plainValue(key).orElse(null));
-                review.add(
-                        option.name() + ":" + key,
-                        Impact.RESTRICTING,
-                        "only its last key=value applies, because " + e.getMessage());
-            }
-            argumentsByFlag.put(option.name(), Map.copyOf(reverted));
-            return true;
-        }
-    }
-
     /** Reports an argument that has no effect because of another setting. Call it before {@link #startAnnotations}. */
     void reportUnsupported(Option<?> option, String key, String reason) {
         review.add(option.name() + ":" + key, Impact.UNSUPPORTED, reason);

@@ -15,7 +15,6 @@ import io.kvorum.kubelet.containerd.ContainerdUnavailable;
 import io.kvorum.kubelet.containerd.NodePrograms;
 import io.kvorum.kubelet.containerd.PodNetwork;
 import io.kvorum.kubelet.containerd.RuntimeNetwork;
-import io.kvorum.kubelet.containerd.RuntimeOrigin;
 import io.kvorum.kubelet.linux.KernelDefaults;
 import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.model.OperatorError;
@@ -70,7 +69,7 @@ public final class KubeletStartup {
         if (!kubeletSettings(node, paths).get(KubeletOptions.PROTECT_KERNEL_DEFAULTS)) {
             new KernelDefaults(Path.of("/proc/sys")).apply();
         }
-        NodePrograms programs = programs(dataDir, node);
+        NodePrograms programs = programs(node);
         new Prerequisites(Path.of("/"), programs).logProblems(node.containers().hasSeLinux());
         try {
             return NodeRuntime.start(new NodeRuntime.Plan(
@@ -89,22 +88,18 @@ public final class KubeletStartup {
         }
     }
 
-    static NodePrograms programs(Path dataDir, NodeSettings node) {
+    static NodePrograms programs(NodeSettings node) {
         // The bundled containerd lacks these snapshotters.
         boolean needsHostRuntime =
                 List.of("zfs", "aufs").contains(node.containers().snapshotter());
         return needsHostRuntime && !node.prefersBundledPrograms()
                 ? new NodePrograms(bundledPrograms(), NodePrograms.Bundled.AS_FALLBACK)
-                : programs(dataDir, node.prefersBundledPrograms());
+                : programs(node.prefersBundledPrograms());
     }
 
-    static NodePrograms programs(Path dataDir, boolean prefersBundled) {
-        NodePrograms.Bundled use = prefersBundled
-                ? NodePrograms.Bundled.ALL
-                : new RuntimeOrigin(NodePaths.under(dataDir)).isHost()
-                        ? NodePrograms.Bundled.AS_FALLBACK
-                        : NodePrograms.Bundled.RUNTIME;
-        return new NodePrograms(bundledPrograms(), use);
+    static NodePrograms programs(boolean prefersBundled) {
+        return new NodePrograms(
+                bundledPrograms(), prefersBundled ? NodePrograms.Bundled.ALL : NodePrograms.Bundled.RUNTIME);
     }
 
     public static Path bundledPrograms() {
@@ -229,7 +224,7 @@ public final class KubeletStartup {
     /** Adds the checks of a node that runs pods. */
     public static void addChecks(NodeMonitor monitor, Kubelet kubelet, Path dataDir, NodeSettings node) {
         kubelet.addChecksTo(monitor);
-        var host = new Prerequisites(Path.of("/"), programs(dataDir, node));
+        var host = new Prerequisites(Path.of("/"), programs(node));
         monitor.measure(NodeMonitor.Schedule.every(Duration.ofHours(6)), host::problems);
         if (RuntimeStartup.endpoints(node.runtime()).runtime().isEmpty()) {
             monitor.measure(NodeMonitor.Schedule.every(Duration.ofHours(6)), host::outdatedRuntime);

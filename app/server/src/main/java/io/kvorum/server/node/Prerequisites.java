@@ -55,7 +55,7 @@ public final class Prerequisites {
     }
 
     public static List<Finding> ofThisHost(Path dataDir, boolean prefersBundledPrograms) {
-        Prerequisites host = new Prerequisites(Path.of("/"), KubeletStartup.programs(dataDir, prefersBundledPrograms));
+        Prerequisites host = new Prerequisites(Path.of("/"), KubeletStartup.programs(prefersBundledPrograms));
         return Stream.of(
                         List.of(user()),
                         host.programs(),
@@ -152,7 +152,7 @@ public final class Prerequisites {
                                     .isEmpty()
                     ? SnapshotterTrial.failure(
                             node.containers().snapshotter(),
-                            KubeletStartup.programs(dataDir, node).containerd().containerd(),
+                            KubeletStartup.programs(node).containerd().containerd(),
                             existing.resolve(
                                     ".overlay-trial-" + ProcessHandle.current().pid()))
                     : Optional.empty();

@@ -10,6 +10,7 @@ import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.site.SiteRecord;
 import io.kvorum.site.SiteRollouts;
+import io.kvorum.site.node.Installation;
 import io.kvorum.site.node.NodeHealth;
 import io.kvorum.site.node.NodeTrial;
 import io.kvorum.site.node.ReleaseChange;
@@ -35,8 +36,9 @@ public record NodeRollouts(NodeContext context, String node, Path dataDir, NodeM
     private static final Duration AGENT_INTERVAL = Duration.ofHours(1);
 
     public void startOnAgent(Kubelet kubelet, ServerClient servers) {
+        new RollbackMarkers(dataDir).write(false, true);
         RolloutFollower follower = start(
-                RolloutLink.ofAgent(servers),
+                RolloutLink.ofAgent(servers, this::confirmedVersion),
                 new ReleaseChange.Sources(null, _ -> servers),
                 new SettingsChange(context.trial(), null),
                 () -> troubles(kubelet),
@@ -53,13 +55,14 @@ public record NodeRollouts(NodeContext context, String node, Path dataDir, NodeM
     }
 
     void startOnServer(Store store, ReleaseChange.Sources sources, SettingsChange settings, @Nullable Kubelet kubelet) {
+        new RollbackMarkers(dataDir).write(true, kubelet != null);
         Supplier<Map<String, String>> troubles = () -> {
             Map<String, String> found = troubles(kubelet);
             store.leaderlessSince().ifPresent(_ -> found.put("NoDatastore", "it cannot write to the datastore"));
             return found;
         };
         var _ = start(
-                RolloutLink.ofServer(new SiteRecord(store), node, settings),
+                RolloutLink.ofServer(new SiteRecord(store), node, settings, this::confirmedVersion),
                 sources,
                 settings,
                 troubles,
@@ -77,17 +80,21 @@ public record NodeRollouts(NodeContext context, String node, Path dataDir, NodeM
             Supplier<Map<String, String>> troubles,
             Duration interval) {
         var health = new NodeHealth(troubles, context.installation());
-        context.installation().ifPresent(installation -> {
-            NodeTrial trial = parts.started("node trial", new NodeTrial(installation, health));
-            monitor.watch(trial::problems);
-            trial.start();
-        });
         var changes = new RolloutFollower.Changes(
                 new ReleaseChange(node, context.installation(), files(), sources), settings);
         RolloutFollower follower =
                 parts.started("rollout follower", new RolloutFollower(node, link, changes, health, interval));
         follower.start();
+        context.installation().ifPresent(installation -> {
+            NodeTrial trial = parts.started("node trial", new NodeTrial(installation, health, follower::wake));
+            monitor.watch(trial::problems);
+            trial.start();
+        });
         return follower;
+    }
+
+    private String confirmedVersion() {
+        return context.installation().filter(Installation::isOnTrial).isPresent() ? "" : Version.CURRENT.kubernetes();
     }
 
     private Map<String, String> troubles(@Nullable Kubelet kubelet) {

@@ -95,7 +95,6 @@ public final class ServerDirectory {
     public void recordOpened(ServerFiles files, ServerStore store) throws InterruptedException {
         guard.recordServed(datastore);
         restores.allowReset();
-        config.deferredFlags().save();
         if (!isUpgrade
                 || UpgradeSnapshot.save(
                         config.snapshots(),

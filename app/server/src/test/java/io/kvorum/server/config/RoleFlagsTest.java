@@ -3,7 +3,6 @@ package io.kvorum.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.store.LeaderRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,25 +19,9 @@ class RoleFlagsTest {
     Path dataDir;
 
     @Test
-    void flagsOfANewServerStillApplyAfterARestart() throws IOException {
-        Files.createDirectories(dataDir.resolve("server"));
-        read(ETCD_ONLY).deferredFlags().save();
+    void flagsApplyToAServerThatIsAMemberAlready() throws IOException {
         createMember();
 
-        assertApplied(read(ETCD_ONLY));
-    }
-
-    @Test
-    void flagsThatAnEarlierReleaseIgnoredWaitForTheAdministrator() throws IOException {
-        createMember();
-        for (int start = 0; start < 2; start++) {
-            ServerConfig config = read(ETCD_ONLY);
-            assertThat(config.roles().leaderRoles()).containsExactlyInAnyOrder(LeaderRole.values());
-            assertThat(config.listener().advertiseAddress()).isEqualTo("10.0.0.1");
-            config.deferredFlags().save();
-        }
-
-        Files.writeString(dataDir.resolve("server/deferred-flags"), "");
         assertApplied(read(ETCD_ONLY));
     }
 

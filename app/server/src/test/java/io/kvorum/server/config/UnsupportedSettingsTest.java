@@ -8,6 +8,7 @@ import io.kvorum.model.argument.UnsupportedValue;
 import io.kvorum.model.argument.ValueCheck;
 import io.kvorum.server.config.catalogue.IgnoredSetting;
 import io.kvorum.server.config.catalogue.Impact;
+import io.kvorum.server.health.ConfigurationCheck;
 import io.kvorum.status.UnsupportedSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -200,18 +201,14 @@ final class UnsupportedSettingsTest {
         "kube-apiserver-arg,request-timeout,+=soon",
         "etcd-arg,snapshot-count,+=many"
     })
-    void invalidValueThatAnEarlierReleaseIgnoredStopsOnlyAFirstStart(String flag, String key, String value)
-            throws IOException {
-        String[] flags = {"--" + flag + "=" + key + value, "--kubelet-arg=eviction-hard=memory.available<1Mi"};
-        assertThatThrownBy(() -> start(flags)).hasMessageContaining(flag + ":" + key);
+    void invalidCombinationIsAnErrorOfTheConfigurationCheck(String flag, String key, String value) {
+        Settings settings =
+                settings("--" + flag + "=" + key + value, "--kubelet-arg=eviction-hard=memory.available<1Mi");
 
-        write("server/token", "");
-
-        assertThat(start(flags)).containsExactly(flag + ":" + key);
-        ServerConfig config = read(settings(flags));
-        assertThat(config.node().kubeletArguments()).isEqualTo(Map.of("eviction-hard", "memory.available<1Mi"));
-        assertThat(config.apiserverArguments()).isEmpty();
-        assertThat(config.etcdArguments()).isEmpty();
+        assertThat(new ConfigurationCheck(settings, text -> text)
+                        .ofServer(new HostInfo("h1", () -> "10.0.0.1", () -> "id")))
+                .filteredOn(ConfigurationCheck.Finding::stopsNode)
+                .anyMatch(finding -> finding.detail().contains(key));
     }
 
     /** Returns the settings that the node publishes. */

@@ -1,6 +1,8 @@
 package io.kvorum.http.client;
 
 import io.kvorum.model.Bytes;
+import io.kvorum.model.Version;
+import io.kvorum.model.release.ReleaseWindow;
 import io.kvorum.model.task.BoundedCall;
 import java.io.IOException;
 import java.io.InputStream;
@@ -152,6 +154,7 @@ public final class ServerClient {
         connection.setDoOutput(request.method.equals("POST") || request.method.equals("PUT"));
         connection.setInstanceFollowRedirects(false);
         connection.setConnectTimeout(Math.toIntExact(request.connectLimit.toMillis()));
+        connection.setRequestProperty(ReleaseWindow.HEADER, Version.CURRENT.kubernetes());
         credentials.forEach(connection::setRequestProperty);
         request.headers.forEach(connection::setRequestProperty);
         SSLSocketFactory factory = sockets;

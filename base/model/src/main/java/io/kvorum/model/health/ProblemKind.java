@@ -382,6 +382,12 @@ public enum ProblemKind {
             CLUSTER,
             "Correct the cause and try again, wait for the next release, or acknowledge this problem.",
             new Doctor("settings", "k3s upgrade --status")),
+    RELEASE_UNSUPPORTED(
+            "ReleaseUnsupported",
+            WARNING,
+            NODE,
+            "Upgrade that node one release at a time, or delete its Node.",
+            new Doctor("settings", "kubectl get nodes")),
     UPGRADE_RUNNING(
             "UpgradeRunning", ADVICE, CLUSTER, "Wait until it ends.", new Doctor("settings", "k3s upgrade --status")),
     UPGRADE_POSTPONED(

@@ -1,6 +1,5 @@
 package io.kvorum.model.release;
 
-import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -12,16 +11,22 @@ import java.util.regex.Pattern;
  * @param firstBuild the lowest build number of the release
  */
 public record MinorRelease(String name, int firstBuild) {
-    private static final Pattern VERSION = Pattern.compile("v[^+]*\\+kvorum([1-9]\\d{0,8})(?:\\..*)?");
+    private static final Pattern VERSION = Pattern.compile("v[^+]{1,20}\\+kvorum(\\d{1,9})(?:\\.[\\w.]{0,40})?");
 
-    /** Returns empty for the version of another program, such as K3s, and for a build without a number. */
-    public static OptionalInt buildOf(String version) {
+    /** Returns false for the version of another program, such as K3s. */
+    public static boolean isOfKvorum(String version) {
+        return VERSION.matcher(version).matches();
+    }
+
+    /** Returns 0 for another program, and for a build from sources without a commit. */
+    static int buildOf(String version) {
         Matcher found = VERSION.matcher(version);
-        return found.matches() ? OptionalInt.of(Integer.parseInt(found.group(1))) : OptionalInt.empty();
+        return found.matches() ? Integer.parseInt(found.group(1)) : 0;
     }
 
     /** Returns true if the version is that of a Kvorum build before this release. */
     public boolean isNewerThan(String version) {
-        return buildOf(version).orElse(firstBuild) < firstBuild;
+        int build = buildOf(version);
+        return build > 0 && build < firstBuild;
     }
 }

@@ -7,8 +7,7 @@ public final class ReleaseWindow {
     /** The scripts read the commit from this line. */
     public static final String PREVIOUS_VERSION = "v1.36.0+kvorum1063113.4a2ca1fd";
 
-    public static final MinorRelease PREVIOUS =
-            new MinorRelease("1.1", MinorRelease.buildOf(PREVIOUS_VERSION).orElseThrow());
+    public static final MinorRelease PREVIOUS = new MinorRelease("1.1", MinorRelease.buildOf(PREVIOUS_VERSION));
     public static final MinorRelease CURRENT = new MinorRelease("1.2", PREVIOUS.firstBuild() + 1);
 
     /** The request header in which a node states its version before it has a Node. */

@@ -3,6 +3,7 @@ package io.kvorum.membership.node;
 import io.kvorum.http.client.ServerClient;
 import io.kvorum.http.client.ServerRequest;
 import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.membership.ClusterRelease;
 import io.kvorum.model.Bytes;
 import io.kvorum.pki.BackedUpFile;
 import io.kvorum.pki.CertificateAuthority;
@@ -281,8 +282,10 @@ public final class NodeBootstrap {
         if (kept.isPresent()) {
             return refreshed(client, kept.get());
         }
-        String document =
-                new JoinRetry(closing).until("the cluster's settings", () -> page(withToken(client), "config"));
+        String document = new JoinRetry(closing).until("the cluster's settings", () -> {
+            ClusterRelease.FOR_AGENT.requireSupported(client);
+            return page(withToken(client), "config");
+        });
         ClusterSettings settings = ClusterSettings.parse(document);
         settingsFile(node).write(document);
         return settings;

@@ -23,6 +23,7 @@ public final class NodeTrial implements AutoCloseable {
 
     private final Installation installation;
     private final NodeHealth health;
+    private final Runnable onConfirmation;
     private final BackgroundTask task = BackgroundTask.named("node-trial")
             .every(INTERVAL)
             .backoff(INTERVAL, Duration.ofMinutes(10))
@@ -30,7 +31,8 @@ public final class NodeTrial implements AutoCloseable {
             .build(this::check);
     private long troubledNanos = System.nanoTime();
 
-    public NodeTrial(Installation installation, NodeHealth health) {
+    public NodeTrial(Installation installation, NodeHealth health, Runnable onConfirmation) {
+        this.onConfirmation = onConfirmation;
         this.installation = installation;
         this.health = health;
     }
@@ -54,6 +56,7 @@ public final class NodeTrial implements AutoCloseable {
             installation.setUp();
         }
         if (!installation.isUnconfirmed()) {
+            onConfirmation.run();
             task.cancel();
             return;
         }

@@ -9,6 +9,7 @@ import io.kvorum.site.SiteRollouts;
 import io.kvorum.site.SiteState;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** A node's access to the site's rollout. One thread calls it. */
 public interface RolloutLink {
@@ -17,11 +18,13 @@ public interface RolloutLink {
 
     void report(Rollout rollout, NodeReport report) throws IOException;
 
-    static RolloutLink ofServer(SiteRecord record, String node, SettingsChange settings) {
+    /** @param confirmed supplies the node's version, which each read reports; empty while the node may roll back */
+    static RolloutLink ofServer(SiteRecord record, String node, SettingsChange settings, Supplier<String> confirmed) {
         return new RolloutLink() {
             @Override
             public Optional<Rollout> read(boolean isCurrent) throws IOException {
                 settings.follow(record);
+                record.release().confirm(node, confirmed.get());
                 SiteState seen = record.peek();
                 return Optional.ofNullable((isCurrent || seen.active().isPresent() ? record.read() : seen).rollout());
             }
@@ -33,16 +36,16 @@ public interface RolloutLink {
         };
     }
 
-    static RolloutLink ofAgent(ServerClient servers) {
+    static RolloutLink ofAgent(ServerClient servers, Supplier<String> confirmed) {
         return new RolloutLink() {
             @Override
             public Optional<Rollout> read(boolean isCurrent) throws IOException {
-                return post(new SiteRollouts.Posted("", null));
+                return post(new SiteRollouts.Posted("", null, confirmed.get()));
             }
 
             @Override
             public void report(Rollout rollout, NodeReport report) throws IOException {
-                var _ = post(new SiteRollouts.Posted(rollout.id(), report));
+                var _ = post(new SiteRollouts.Posted(rollout.id(), report, ""));
             }
 
             private Optional<Rollout> post(SiteRollouts.Posted posted) throws IOException {

@@ -101,12 +101,6 @@ final class BundledImages {
                 .map(file -> "stand-in.invalid/" + file.replace(".tar", ":bundled"));
     }
 
-    /** Returns true if the file is one of the startup archives of any release. */
-    static boolean isCopy(Path archive) {
-        String file = archive.getFileName().toString();
-        return (STAND_INS.contains(file) || COMPONENTS.contains(file)) && isOwnBuild(archive);
-    }
-
     private static boolean isOwnBuild(Path archive) {
         try (InputStream in = Files.newInputStream(archive)) {
             return new String(in.readNBytes(MARKER_SEARCH_BYTES), StandardCharsets.ISO_8859_1).contains(BUILD_MARKER);

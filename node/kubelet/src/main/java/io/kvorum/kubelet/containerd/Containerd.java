@@ -203,9 +203,6 @@ public final class Containerd implements AutoCloseable {
                 Files.createDirectories(directory);
             }
             programs.linkInto(settings.paths().run(), settings.programs());
-            if (programs.isBundled(settings.programs().containerd())) {
-                new RuntimeOrigin(settings.paths()).recordBundled();
-            }
             settings.cni().install(settings.programs().cniPlugins());
             settings.registries().writeInto(settings.paths().registryHosts());
             String wanted = template.render(settings, programs::alternativeRuntime);

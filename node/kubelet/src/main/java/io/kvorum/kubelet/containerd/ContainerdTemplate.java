@@ -1,6 +1,5 @@
 package io.kvorum.kubelet.containerd;
 
-import io.kvorum.files.FileDamage;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.registry.Registries;
@@ -26,30 +25,22 @@ import org.slf4j.LoggerFactory;
  *
  * @param text empty if no template applies
  * @param ignored the reason for each template that does not apply, by file name
- * @param comments the lines of config.toml that record the templates that stay ignored after an upgrade
  */
-public record ContainerdTemplate(String text, boolean isVersion3, SortedMap<String, String> ignored, String comments) {
+public record ContainerdTemplate(String text, boolean isVersion3, SortedMap<String, String> ignored) {
     private static final Logger LOG = LoggerFactory.getLogger(ContainerdTemplate.class);
     private static final String VERSION_2 = "config.toml.tmpl";
     static final String VERSION_3 = "config-v3.toml.tmpl";
     private static final Pattern BASE = Pattern.compile("\\{\\{-?\\s*template\\s+\"base\"\\s+\\.\\s*-?}}");
     private static final Pattern DRIVER_FIELD = Pattern.compile("\\{\\{[^}]*\\.Systemd");
     private static final Pattern DRIVER_VALUE = Pattern.compile("(?m)^\\s*SystemdCgroup\\s*=\\s*(true|false)");
-    /** The header of the releases that supported only {@link #EARLIER_ACTIONS}, and only in config.toml.tmpl. */
-    private static final String EARLIER_HEADER = "# Written at every start. Put your own version beside it";
-
-    private static final Pattern EARLIER_ACTIONS =
-            Pattern.compile("(?s)\\{\\{-?\\s*(/\\*.*?\\*/|\\.SystemdCgroup)\\s*-?}}|" + BASE.pattern());
 
     /**
-     * Selects the template. One that an earlier release ignored on this node stays ignored until its file changes, because it has never been
-     * tested and may stop the node's pods.
+     * Selects the template.
      *
      * @throws ContainerdUnavailable if a template cannot be read
      */
     public static ContainerdTemplate select(NodePaths paths, ContainerdVersion version) {
         SortedMap<String, String> ignored = new TreeMap<>();
-        var comments = new StringBuilder();
         for (String name : List.of(VERSION_3, VERSION_2)) {
             Path file = paths.containerdConfig().resolveSibling(name);
             if (!Files.exists(file)) {
@@ -57,22 +48,12 @@ public record ContainerdTemplate(String text, boolean isVersion3, SortedMap<Stri
             }
             try {
                 String text = Files.readString(file);
-                String current = FileDamage.text(paths.containerdConfig()).orElse("");
-                String comment = "# Ignores %s of %s.\n".formatted(name, Files.getLastModifiedTime(file));
                 boolean isVersion3 = name.equals(VERSION_3);
-                boolean wasUnsupported = isVersion3
-                        || EARLIER_ACTIONS.matcher(text).replaceAll("").contains("{{");
-                if (current.contains(comment)
-                        || (wasUnsupported && current.contains(EARLIER_HEADER) && !text.contains(EARLIER_HEADER))) {
-                    comments.append(comment);
-                    ignored.put(
-                            name,
-                            "an earlier release ignored this template; to apply it, touch the file and restart the node");
-                } else if (isVersion3 && version.major() < 2) {
+                if (isVersion3 && version.major() < 2) {
                     ignored.put(name, "it needs containerd 2; set --prefer-bundled-bin");
                 } else {
                     validate(text, paths, version);
-                    return new ContainerdTemplate(text, isVersion3, ignored, comments.toString());
+                    return new ContainerdTemplate(text, isVersion3, ignored);
                 }
             } catch (IllegalArgumentException invalid) {
                 ignored.put(name, "cannot render the template: " + invalid.getMessage());
@@ -80,7 +61,7 @@ public record ContainerdTemplate(String text, boolean isVersion3, SortedMap<Stri
                 throw new ContainerdUnavailable("cannot read %s: %s".formatted(file, failure), failure);
             }
         }
-        return new ContainerdTemplate("", false, ignored, comments.toString());
+        return new ContainerdTemplate("", false, ignored);
     }
 
     /** Renders the template with default settings, because the node's settings depend on the selected template. */
@@ -142,7 +123,7 @@ public record ContainerdTemplate(String text, boolean isVersion3, SortedMap<Stri
                         + runtimes.replace("io.containerd.grpc.v1.cri", "io.containerd.cri.v1.runtime")
                 : settings.toToml() + runtimes;
         if (text.isBlank()) {
-            return comments + base;
+            return base;
         }
         try {
             String rendered = GoTemplate.render(
@@ -150,7 +131,7 @@ public record ContainerdTemplate(String text, boolean isVersion3, SortedMap<Stri
                     TemplateVariables.of(settings, AlternativeRuntimes.toVariable(programs)),
                     base,
                     TemplateVariables.FUNCTIONS);
-            return comments + withVersion(rendered);
+            return withVersion(rendered);
         } catch (IllegalArgumentException invalid) {
             throw new ContainerdUnavailable(
                     "cannot render %s: %s".formatted(isVersion3 ? VERSION_3 : VERSION_2, invalid.getMessage()),

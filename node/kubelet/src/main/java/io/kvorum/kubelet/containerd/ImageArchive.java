@@ -65,11 +65,6 @@ record ImageArchive(Path file) {
         return names;
     }
 
-    /** Returns true if the archive's index lists the manifest with this digest. */
-    boolean hasManifest(String digest) {
-        return indexes().contains(digest);
-    }
-
     private String indexes() {
         // tar reports the files that this archive lacks as an error.
         return readBy(List.of("tar", "-xOf"), List.of("index.json", "./index.json", "manifest.json", "./manifest.json"))

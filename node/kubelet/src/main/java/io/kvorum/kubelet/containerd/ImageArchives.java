@@ -37,8 +37,6 @@ public final class ImageArchives implements ImagePulls.SpareImages {
     private static final Duration DEADLINE = Duration.ofMinutes(10);
     /** The prefix of the key that records an archive's images. The archive's name follows the prefix. */
     private static final String CONTENT = "images of ";
-    /** The prefix of the key that marks a copy of a bundled archive as the administrator's. */
-    private static final String SUPPLIED = "supplied ";
 
     /** The tag of an on-demand archive that matches every tag of its image. */
     private static final String ANY = ":any";
@@ -92,7 +90,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
         Properties imported = readNotes();
         Map<String, Integer> stillFailing = new HashMap<>();
         int count = 0;
-        for (Path archive : sources(imported)) {
+        for (Path archive : sources()) {
             String name = keyOf(archive);
             String mark = markOf(archive);
             if (mark.isEmpty() || (mark.equals(imported.getProperty(name)) && imported.containsKey(CONTENT + name))) {
@@ -108,9 +106,6 @@ public final class ImageArchives implements ImagePulls.SpareImages {
                 Set<String> names = isBundled(archive) ? bundled.importedNames(archive) : namesIn(archive);
                 imported.setProperty(CONTENT + name, String.join(" ", names));
                 imported.setProperty(name, mark);
-                if (!isBundled(archive) && BundledImages.isCopy(archive)) {
-                    imported.setProperty(SUPPLIED + name, mark);
-                }
             } else {
                 stillFailing.put(name + mark, scans + 1);
             }
@@ -136,7 +131,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
             Set<String> names = bundled.importedNames(archive);
             if (names.contains(name)) {
                 Properties imported = readNotes();
-                return !contentOf(supplied(imported), imported).contains(name)
+                return !contentOf(archives(directory), imported).contains(name)
                         && importKeepingSupplied(archive, imported);
             }
             if (names.contains(anyTag)) {
@@ -155,7 +150,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
     public boolean bringBack(String image) {
         String name = ImageArchive.fullName(image);
         Properties imported = readNotes();
-        return Stream.concat(supplied(imported).stream(), bundled.importable().stream())
+        return Stream.concat(archives(directory).stream(), bundled.importable().stream())
                 .filter(archive -> (isBundled(archive)
                                 ? bundled.importedNames(archive)
                                 : contentOf(List.of(archive), imported))
@@ -169,58 +164,16 @@ public final class ImageArchives implements ImagePulls.SpareImages {
         return bundled.standInFor(name).filter(_ -> !images().contains(name));
     }
 
-    /**
-     * Removes the real images' names from the stand-ins that an earlier release imported, once their replacements exist. Running containers
-     * are not affected.
-     *
-     * @param present containerd's images by name
-     */
-    public void releaseStandInNames(Map<String, ImageRecords.Target> present) {
-        Properties imported = readNotes();
-        for (Path archive : archives(directory)) {
-            if (!isFromEarlierRelease(archive, imported)
-                    || BundledImages.standInName(archive)
-                            .filter(present::containsKey)
-                            .isEmpty()) {
-                continue;
-            }
-            List<String> taken = namesIn(archive).stream()
-                    .filter(name -> present.containsKey(name)
-                            && new ImageArchive(archive)
-                                    .hasManifest(present.get(name).digest()))
-                    .toList();
-            if (!taken.isEmpty()) {
-                importAgain(taken::contains);
-                taken.forEach(name -> new Command(ctr("images", "remove", name), "", DEADLINE).runOrThrow());
-                importNew();
-            }
-        }
-    }
-
     /** The administrator's archives, followed by the bundled ones. */
-    private List<Path> sources(Properties imported) {
-        return Stream.concat(supplied(imported).stream(), bundled.atStartup().stream())
+    private List<Path> sources() {
+        return Stream.concat(archives(directory).stream(), bundled.atStartup().stream())
                 .toList();
-    }
-
-    private List<Path> supplied(Properties imported) {
-        return archives(directory).stream()
-                .filter(archive -> !isFromEarlierRelease(archive, imported))
-                .toList();
-    }
-
-    /** Earlier releases copied the bundled archives into the administrator's directory, and imported them from there. */
-    private boolean isFromEarlierRelease(Path archive, Properties imported) {
-        String mark = markOf(archive);
-        return mark.equals(imported.getProperty(keyOf(archive)))
-                && !mark.equals(imported.getProperty(SUPPLIED + keyOf(archive)))
-                && BundledImages.isCopy(archive);
     }
 
     /** Returns true if the administrator supplies every image of this bundled archive. */
     private boolean isReplaced(Path archive, Properties imported) {
         Set<String> names = bundled.namesIn(archive);
-        return !names.isEmpty() && contentOf(supplied(imported), imported).containsAll(names);
+        return !names.isEmpty() && contentOf(archives(directory), imported).containsAll(names);
     }
 
     private boolean isBundled(Path archive) {
@@ -243,7 +196,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
     private boolean importKeepingSupplied(Path archive, Properties imported) {
         Set<String> taken = isBundled(archive) ? bundled.importedNames(archive) : Set.of();
         return importOne(archive)
-                && supplied(imported).stream()
+                && archives(directory).stream()
                         .filter(own -> !Collections.disjoint(taken, contentOf(List.of(own), imported)))
                         .allMatch(this::importOne);
     }
@@ -291,7 +244,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
     /** Makes the next scan import the archives again that contain an image with a matching name. */
     void importAgain(Predicate<String> isLost) {
         Properties imported = readNotes();
-        for (Path archive : sources(imported)) {
+        for (Path archive : sources()) {
             if (contentOf(List.of(archive), imported).stream().anyMatch(isLost)) {
                 imported.remove(keyOf(archive));
             }
@@ -302,7 +255,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
     /** The imported images of the archives that still exist. */
     public Set<String> images() {
         Properties imported = readNotes();
-        return contentOf(sources(imported), imported);
+        return contentOf(sources(), imported);
     }
 
     private static List<Path> archives(Path directory) {

@@ -138,19 +138,6 @@ class ContainerdTemplateTest {
     }
 
     @Test
-    void aTemplateThatAnEarlierReleaseIgnoredAppliesOnlyAfterAChange() throws IOException {
-        write("config.toml", "# Written at every start. Put your own version beside it as config.toml.tmpl.\n");
-        Path template = write("config.toml.tmpl", "{{ .Program }}");
-        write("config.toml", rendered());
-        assertThat(rendered()).contains("version = 2");
-        assertThat(reported()).containsOnlyKeys("config.toml.tmpl");
-
-        assertThat(template.toFile().setLastModified(1000)).isTrue();
-
-        assertThat(rendered()).isEqualTo("k3s");
-    }
-
-    @Test
     void stargzFallsBackUnlessTheTemplateDefinesIt() throws IOException {
         assertThat(RuntimeReview.unapplied(directory, "stargz", "")).containsOnlyKeys("snapshotter");
         write("config.toml.tmpl", "[proxy_plugins.stargz]");

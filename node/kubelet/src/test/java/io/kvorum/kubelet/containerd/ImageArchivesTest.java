@@ -2,7 +2,6 @@ package io.kvorum.kubelet.containerd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.cri.ImageRecords;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.process.Command;
 import java.io.IOException;
@@ -11,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -106,40 +104,6 @@ class ImageArchivesTest {
 
         assertThat(archives.bring(IMAGE)).isFalse();
         assertThat(place.resolve("told")).content().contains("k3s.tar").endsWith("apps.tar\n");
-    }
-
-    @Test
-    void aStandInOfAnEarlierReleaseLosesTheRealImagesNames() throws IOException {
-        ImageArchives archives = withOnDemand(IMAGE);
-        NodePaths paths = NodePaths.under(place);
-        provide("apps.tar", "manifest.json", "[{\"RepoTags\": [\"nginx:alpine\"]}]");
-        Path copy = Files.copy(
-                bundle("nginx.tar", "nginx:alpine", "nginx:latest"),
-                paths.images().resolve("nginx.tar"));
-        Files.writeString(
-                paths.containerdRoot().resolve("imported-archives"),
-                "nginx.tar=%d@%d\n"
-                        .formatted(
-                                Files.size(copy),
-                                Files.getLastModifiedTime(copy).toMillis()));
-        archives.importNew();
-        var bundled = new ImageRecords.Target("", "sha256:bundled");
-        var pulled = new ImageRecords.Target("", "sha256:pulled");
-
-        archives.releaseStandInNames(Map.of(
-                STAND_IN,
-                bundled,
-                "docker.io/library/nginx:alpine",
-                bundled,
-                "docker.io/library/nginx:latest",
-                pulled));
-
-        assertThat(place.resolve("told"))
-                .content()
-                .contains("remove docker.io/library/nginx:alpine")
-                .doesNotContain("nginx:latest", copy.toString())
-                .endsWith("apps.tar\n");
-        assertThat(copy).exists();
     }
 
     /** ctr 2 prints hyphens as spaces and cuts names at 40 characters. */

@@ -274,6 +274,18 @@ class AgentsTest {
 
     @Test
     @Order(6)
+    void theSiteConfirmsItsReleaseAndRefusesANodeOutsideTheWindow() {
+        Await.until("the confirmation", SOON, () -> server.log().contains("all nodes have confirmed the release"));
+
+        String join =
+                "curl -sk -u node:$(sed 's/.*://' /var/lib/rancher/k3s/server/token) -H 'Kvorum-Version: v1.36.0+kvorum2060'"
+                        + " https://127.0.0.1:6443/v1-k3s/client-kubelet.crt";
+        assertThat(lab.exec("h1", SOON, "sh", "-c", join).expectSuccess())
+                .contains("this host runs v1.36.0+kvorum2060", "first upgrade it to");
+    }
+
+    @Test
+    @Order(6)
     void anAnnotationDoesNotSkipTheKubeletsAdmission() {
         server.apply("""
                 apiVersion: v1
