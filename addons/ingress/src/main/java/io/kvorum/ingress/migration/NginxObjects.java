@@ -8,7 +8,7 @@ import io.kvorum.client.objects.LabelSelectors;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The objects of the nginx ingress, which data from before the packaged Traefik contains. Stateless. */
+/** The objects of the nginx ingress, which data of formats 1 and 2 contains. Stateless. */
 public final class NginxObjects {
     private static final String NAMESPACE = "kube-system";
     private static final String NAME = "app.kubernetes.io/name";
