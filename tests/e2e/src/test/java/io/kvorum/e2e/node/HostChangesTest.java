@@ -12,6 +12,7 @@ import io.kvorum.e2e.site.UdpDevice;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -149,6 +150,45 @@ class HostChangesTest {
         sh("rm -r /var/log/pods/default_chatty_*");
 
         Await.until("a new log", LIMIT, hasLog);
+    }
+
+    /** The agent has only its certificates, like a node that release 1.1.0 has started. */
+    @Test
+    void renamedHostsKeepTheirNodesAndVolumes() {
+        CLUSTER.apply("h1", """
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: ledger}
+                spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
+                ---
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: till}
+                spec:
+                  nodeSelector: {kubernetes.io/hostname: h2}
+                  containers:
+                  - {name: till, image: "busybox:1", command: [sleep, "3600"], volumeMounts: [{name: data, mountPath: /data}]}
+                  volumes: [{name: data, persistentVolumeClaim: {claimName: ledger}}]
+                """);
+        Await.until("the write", LIMIT, () -> inTill("echo sales >/data/ledger").exitCode() == 0);
+        stopAgent();
+        CLUSTER.stop("h1");
+        onServer("hostname office");
+        sh("hostname shop; rm /var/lib/rancher/k3s/agent/etc/node-name");
+
+        CLUSTER.startAgain("h1");
+        LAB.spawn("h2", SERVICE, agent);
+
+        String fields = "jsonpath={range .items[*]}{.metadata.name}={.metadata.annotations.k3s\\.io/hostname} {end}";
+        Supplier<String> nodes = () -> CLUSTER.tryKubectl("h1", "get", "nodes", "-o", fields).out().strip();
+        Await.until("both hosts", LIMIT, () -> nodes.get().contains("=office") && nodes.get().contains("=shop"), nodes);
+        assertThat(nodes.get()).isEqualTo("h1=office h2=shop");
+        Await.until("the data", LIMIT, () -> inTill("cat /data/ledger").out().equals("sales\n"), HostChangesTest::log);
+        assertThat(sh("cat /var/lib/rancher/k3s/agent/etc/node-name")).endsWith("\nh2");
+    }
+
+    private static Shell.Outcome inTill(String script) {
+        return CLUSTER.tryKubectl("h1", "exec", "till", "--", "sh", "-c", script);
     }
 
     /** The first year passes while the agent is stopped, and the second when its clock is set after the start. */
