@@ -3,6 +3,7 @@ package io.kvorum.supervisor;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.ChecksummedFile;
 import io.kvorum.files.FileDamage;
+import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -129,7 +130,7 @@ public final class BootstrapFiles {
     }
 
     private Path backup() {
-        return serverDirectory.resolve("tls.backup");
+        return NodeFile.TLS_BACKUP.inServer(serverDirectory);
     }
 
     /** Writes the files in the document and leaves all others unchanged. */

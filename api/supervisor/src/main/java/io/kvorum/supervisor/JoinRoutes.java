@@ -3,6 +3,7 @@ package io.kvorum.supervisor;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.UrlHost;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.supervisor.Route.Access;
@@ -51,8 +52,9 @@ final class JoinRoutes {
                         StaticFiles.PREFIX,
                         read,
                         Access.ANYBODY,
-                        new StaticFiles(
-                                parts.serverDirectory().resolve("static").toAbsolutePath())),
+                        new StaticFiles(NodeFile.STATIC_FILES
+                                .inServer(parts.serverDirectory())
+                                .toAbsolutePath())),
                 Route.of(PREFIX + "readyz", ANY_METHOD, Access.JOINING, this::ready),
                 Route.of(PREFIX + "server-ca.crt", ANY_METHOD, Access.JOINING, this::serverCa),
                 Route.of(PREFIX + "client-ca.crt", ANY_METHOD, Access.JOINING, this::clientCa),

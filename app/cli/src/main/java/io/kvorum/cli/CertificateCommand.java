@@ -4,6 +4,7 @@ import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.cli.options.OutputFormat;
 import io.kvorum.files.Directories;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.CertificateReport;
 import io.kvorum.pki.CertificateReport.Line;
 import io.kvorum.pki.CertificateReport.Standing;
@@ -255,7 +256,7 @@ final class CertificateCommand implements Runnable {
 
         /** Returns the backup directory: {@code server/tls-<unix time>} or {@code agent/tls-<unix time>}. */
         private Path asideDirectory(Path file, long now) {
-            Path tls = choice.dataDirectory.resolve("server/tls");
+            Path tls = NodeFile.TLS.in(choice.dataDirectory);
             boolean isServers = file.startsWith(tls);
             Path directory = choice.dataDirectory.resolve((isServers ? "server" : "agent") + "/tls-" + now);
             Path below = isServers ? tls.relativize(file).getParent() : null;

@@ -3,6 +3,7 @@ package io.kvorum.cli;
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.process.CommandFailed;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -91,12 +92,12 @@ final class CertificateTrustCommand implements Callable<Integer> {
     /** Returns this node's CA certificates by their names in the trust store. A server has more than an agent. */
     private Map<String, Path> authorities() throws IOException {
         Map<String, Path> found = new LinkedHashMap<>();
-        Path tls = dataDirectory.resolve("server/tls");
+        Path tls = NodeFile.TLS.in(dataDirectory);
         try {
             addIfThere(found, "kvorum-server-ca.crt", tls.resolve("server-ca.crt"));
             addIfThere(found, "kvorum-etcd-server-ca.crt", tls.resolve("etcd/server-ca.crt"));
             if (found.isEmpty()) {
-                addIfThere(found, "kvorum-server-ca.crt", dataDirectory.resolve("agent/server-ca.crt"));
+                addIfThere(found, "kvorum-server-ca.crt", NodeFile.AGENT_SERVER_CA.in(dataDirectory));
             }
         } catch (AccessDeniedException e) {
             throw new OperatorError("cannot read %s: run this command as root".formatted(dataDirectory), e);

@@ -1,6 +1,7 @@
 package io.kvorum.cli;
 
 import io.kvorum.cli.options.NodeSettings;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.secretsencryption.SecretsEncryptionClient;
 import io.kvorum.server.host.Logging;
 import java.io.PrintWriter;
@@ -82,7 +83,7 @@ final class SecretsEncryptCommand implements Callable<Integer> {
                     spec.commandLine(),
                     "--force applies only to prepare, rotate and reencrypt, and --skip only to reencrypt");
         }
-        var admin = new SecretsEncryptionClient(dataDir.resolve("server"), server, token);
+        var admin = new SecretsEncryptionClient(NodeFile.SERVER.in(dataDir), server, token);
         PrintWriter out = spec.commandLine().getOut();
         out.print(answer(admin));
         out.flush();

@@ -5,6 +5,7 @@ import io.kvorum.certificates.TokenClient;
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.cli.options.OutputFormat;
 import io.kvorum.model.GoDuration;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.ServerToken;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -69,7 +70,7 @@ final class TokenCommand implements Runnable {
         private @Nullable Path kubeconfig;
 
         TokenClient open() {
-            Path serverDirectory = dataDir.resolve("server");
+            Path serverDirectory = NodeFile.SERVER.in(dataDir);
             return kubeconfig == null
                     ? new TokenClient(serverDirectory, server)
                     : new TokenClient(serverDirectory, kubeconfig);

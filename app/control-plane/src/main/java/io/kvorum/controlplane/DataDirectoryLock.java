@@ -1,6 +1,7 @@
 package io.kvorum.controlplane;
 
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -17,7 +18,7 @@ public final class DataDirectoryLock implements AutoCloseable {
     }
 
     public static DataDirectoryLock take(Path dataDir) {
-        Path file = dataDir.resolve("lock");
+        Path file = NodeFile.LOCK.in(dataDir);
         FileChannel channel;
         try {
             Files.createDirectories(dataDir);

@@ -6,6 +6,7 @@ import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;
 import io.kvorum.http.Tls;
 import io.kvorum.http.Tls.ClientCertificates;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.ReloadableKeyManager;
@@ -29,7 +30,7 @@ final class UnavailableApi implements Endpoint {
      * @throws io.kvorum.http.BindFailed if the port is in use
      */
     static HttpsServer open(ServerConfig config) {
-        Path directory = config.serverDirectory().resolve("tls");
+        Path directory = NodeFile.TLS.inServer(config.serverDirectory());
         var identity = new Identity(
                 Pem.privateKey(directory.resolve("serving-kube-apiserver.key")),
                 Pem.certificates(directory.resolve("serving-kube-apiserver.crt")));

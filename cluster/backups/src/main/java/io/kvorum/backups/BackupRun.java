@@ -16,6 +16,7 @@ import io.kvorum.backups.restore.RestoreRequest;
 import io.kvorum.backups.state.WriterRecord;
 import io.kvorum.backups.storage.Location;
 import io.kvorum.model.EnvironmentFailed;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.DiskReserve;
 import io.kvorum.restic.Restic;
@@ -164,7 +165,7 @@ final class BackupRun {
         }
         var directories = new BundleContent.Directories(
                 context.settings().configFile().resolveSibling(""),
-                server.snapshots().serverDirectory().resolve("manifests"));
+                NodeFile.MANIFESTS.inServer(server.snapshots().serverDirectory()));
         Files.write(
                 directory.resolve(ClusterRepository.BUNDLE),
                 BundleContent.of(catalogue.keys().token(), directories).toBytes());

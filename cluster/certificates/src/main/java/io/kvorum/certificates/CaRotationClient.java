@@ -4,6 +4,7 @@ import io.kvorum.http.client.ServerRequest;
 import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.membership.TrustedCluster;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
@@ -105,7 +106,7 @@ public final class CaRotationClient {
                                 .formatted(certificates));
             }
             CertificateAuthority.Successor successor = CertificateAuthority.openOrCreate(
-                            serverDirectory.resolve("tls"), files.file(), files.label(), clock)
+                            NodeFile.TLS.inServer(serverDirectory), files.file(), files.label(), clock)
                     .successor(files.label());
             List<X509Certificate> bundle = Pem.certificatesIn(successor.certificatesPem());
             put(document, files.name(), Pem.encode(isCrossSigned ? bundle : List.of(bundle.getLast())));

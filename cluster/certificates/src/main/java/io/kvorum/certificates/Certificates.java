@@ -3,6 +3,7 @@ package io.kvorum.certificates;
 import io.kvorum.certificates.CertificateRenewal.Listener;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.ApiServerNames;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
@@ -43,7 +44,7 @@ public final class Certificates implements ServerComponent, ServingNames {
      */
     public record Settings(Path dataDirectory, boolean isStrictAboutNames) {
         Path serverDirectory() {
-            return dataDirectory.resolve("server");
+            return NodeFile.SERVER.in(dataDirectory);
         }
     }
 

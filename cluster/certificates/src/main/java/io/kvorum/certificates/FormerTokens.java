@@ -1,6 +1,7 @@
 package io.kvorum.certificates;
 
 import io.kvorum.model.Sha256;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.BackedUpFile;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,7 +14,7 @@ final class FormerTokens {
     private final BackedUpFile file;
 
     FormerTokens(Path serverDirectory) {
-        this.file = new BackedUpFile(serverDirectory.resolve("former-tokens"), "rw-------");
+        this.file = new BackedUpFile(NodeFile.FORMER_TOKENS.inServer(serverDirectory), "rw-------");
     }
 
     boolean contains(String password) {

@@ -2,6 +2,7 @@ package io.kvorum.certificates;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.LeafFiles;
 import io.kvorum.supervisor.BootstrapFiles;
 import java.io.IOException;
@@ -24,7 +25,7 @@ public final class ServerCaStore {
     public static void replace(
             Path serverDirectory, Path agentDirectory, byte[] document, Instant now, Runnable afterStep)
             throws IOException {
-        Path tls = serverDirectory.resolve("tls");
+        Path tls = NodeFile.TLS.inServer(serverDirectory);
         if (Files.exists(tls)) {
             Files.move(tls, free(serverDirectory, "tls-", now), StandardCopyOption.ATOMIC_MOVE);
             afterStep.run();

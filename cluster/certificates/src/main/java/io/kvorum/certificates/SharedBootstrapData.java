@@ -1,6 +1,7 @@
 package io.kvorum.certificates;
 
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.secretsencryption.BootstrapData;
@@ -82,7 +83,7 @@ public final class SharedBootstrapData {
     private void take(byte[] document, Instant now) {
         try {
             new BootstrapFiles(serverDirectory).repair();
-            boolean isNew = !Files.exists(serverDirectory.resolve("tls/server-ca.crt"));
+            boolean isNew = !Files.exists(NodeFile.SERVER_CA.inServer(serverDirectory));
             if (isNew) {
                 new BootstrapFiles(serverDirectory).write(document);
             } else if (!StagedCaRotation.isPresent(serverDirectory, document)) {

@@ -8,6 +8,7 @@ import io.kvorum.http.client.ServerRequest;
 import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.membership.TrustedCluster;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
@@ -71,7 +72,7 @@ public final class TokenClient {
     public TokenClient(Path serverDirectory, URI server) {
         this.serverDirectory = serverDirectory;
         this.server = server;
-        Path directory = serverDirectory.resolve("tls");
+        Path directory = NodeFile.TLS.inServer(serverDirectory);
         this.client = new ServerClient(server, Trust.forLocalAdmin(directory));
         this.authority = read(directory.resolve("server-ca.crt"));
     }
@@ -235,7 +236,7 @@ public final class TokenClient {
         try {
             return ServerTokenFile.in(serverDirectory).read().orElseThrow().strip();
         } catch (UncheckedIOException | NoSuchElementException e) {
-            throw new OperatorError("cannot read %s".formatted(serverDirectory.resolve("token")), e);
+            throw new OperatorError("cannot read %s".formatted(NodeFile.TOKEN.inServer(serverDirectory)), e);
         }
     }
 

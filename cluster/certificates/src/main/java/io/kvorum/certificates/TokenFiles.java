@@ -3,6 +3,7 @@ package io.kvorum.certificates;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.SecretFile;
@@ -32,7 +33,7 @@ public final class TokenFiles {
      * @throws OperatorError if the cluster has a different token and never had this one
      */
     public static ServerToken ensure(Path serverDirectory, @Nullable String given, String serverCaPem) {
-        Path file = serverDirectory.resolve("token");
+        Path file = NodeFile.TOKEN.inServer(serverDirectory);
         ServerToken wanted = given == null ? null : ServerToken.parse(given);
         String hash = ServerToken.hash(serverCaPem);
         if (wanted != null && wanted.caHash() != null && !isPinned(wanted.caHash(), serverCaPem)) {
@@ -58,7 +59,7 @@ public final class TokenFiles {
         } else {
             ServerTokenFile.write(serverDirectory, token);
         }
-        linkToToken(serverDirectory.resolve("node-token"));
+        linkToToken(NodeFile.NODE_TOKEN.inServer(serverDirectory));
         return token;
     }
 
@@ -79,7 +80,7 @@ public final class TokenFiles {
      * @param given a password or a full token; null for none
      */
     public static void showForAgents(Path serverDirectory, @Nullable String given, ServerToken token) {
-        Path file = serverDirectory.resolve("agent-token");
+        Path file = NodeFile.AGENT_TOKEN.inServer(serverDirectory);
         if (given == null) {
             linkToToken(file);
         } else {
@@ -98,7 +99,7 @@ public final class TokenFiles {
 
     /** Returns the stored token; null if there is none, or if the file was deleted in favour of a newly configured token. */
     private static @Nullable ServerToken present(Path serverDirectory, @Nullable ServerToken wanted) {
-        Path file = serverDirectory.resolve("token");
+        Path file = NodeFile.TOKEN.inServer(serverDirectory);
         if (!Files.exists(file)) {
             return ServerTokenFile.read(serverDirectory)
                     .filter(backup -> wanted == null
@@ -124,7 +125,7 @@ public final class TokenFiles {
         return ServerTokenFile.read(serverDirectory)
                 .orElseThrow(() -> new OperatorError(
                         "%s is missing or damaged; write the cluster's token into it, or start with --token"
-                                .formatted(serverDirectory.resolve("token"))));
+                                .formatted(NodeFile.TOKEN.inServer(serverDirectory))));
     }
 
     /** The link is relative, so that the data directory can be moved. The server itself does not read it. */

@@ -1,6 +1,7 @@
 package io.kvorum.datastore;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ public final class MigrationRequest {
 
     /** @param serverDirectory {@code <data-dir>/server} */
     public MigrationRequest(Path serverDirectory) {
-        Path directory = serverDirectory.resolve("db/server");
+        Path directory = NodeFile.SERVER_STATE.inServer(serverDirectory);
         this.order = directory.resolve("change-over");
         this.attempt = directory.resolve("change-over-begun");
         this.failure = directory.resolve("change-over-failed");

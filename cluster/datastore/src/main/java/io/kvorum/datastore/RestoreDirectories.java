@@ -3,6 +3,7 @@ package io.kvorum.datastore;
 import io.kvorum.certificates.ServerCaStore;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.secretsencryption.EncryptionFiles;
@@ -45,7 +46,7 @@ public final class RestoreDirectories {
         this.afterStep = afterStep;
         this.serverDirectory = serverDirectory;
         this.agentDirectory = agentDirectory;
-        this.db = serverDirectory.resolve("db");
+        this.db = NodeFile.DB.inServer(serverDirectory);
     }
 
     Path resetFlag() {
@@ -156,7 +157,7 @@ public final class RestoreDirectories {
 
     private void takeToken(Path restored) throws IOException {
         Path staged = restored.resolve(TOKEN);
-        Path authority = serverDirectory.resolve("tls/server-ca.crt");
+        Path authority = NodeFile.SERVER_CA.inServer(serverDirectory);
         if (Files.exists(staged) && Files.exists(authority)) {
             String hash = ServerToken.hash(Files.readString(authority));
             var token = new ServerToken(hash, "server", Files.readString(staged).strip());

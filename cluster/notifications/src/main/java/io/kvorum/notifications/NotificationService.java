@@ -7,6 +7,7 @@ import io.kvorum.files.FileDamage;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.task.Threads;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.status.ClusterStatus;
 import io.kvorum.supervisor.Route;
@@ -62,7 +63,7 @@ public final class NotificationService implements ServerComponent {
         this.server = server;
         this.status = status;
         this.site = settings.site(server.certificates());
-        this.file = server.dataDirectory().resolve("server/notification-state");
+        this.file = NodeFile.NOTIFICATION_STATE.in(server.dataDirectory());
         long startNanos = System.nanoTime();
         this.run = new Coordinator.Run(
                 server.name(),

@@ -4,6 +4,7 @@ import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Revision;
+import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ public final class EncryptionFiles {
     public EncryptionFiles(Path serverDirectory) {
         this.configuration = serverDirectory.resolve("cred/encryption-config.json");
         this.mark = serverDirectory.resolve("cred/encryption-state.json");
-        this.providerPath = serverDirectory.resolve("encryption-provider-path");
+        this.providerPath = NodeFile.ENCRYPTION_PROVIDER_PATH.inServer(serverDirectory);
         this.keysLost = serverDirectory.resolve(ProviderEncryption.KEYS_LOST);
     }
 

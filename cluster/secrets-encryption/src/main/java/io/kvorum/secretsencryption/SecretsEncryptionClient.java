@@ -5,6 +5,7 @@ import io.kvorum.http.client.ServerRequest;
 import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.membership.TrustedCluster;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.ServerTokenFile;
@@ -104,7 +105,7 @@ public final class SecretsEncryptionClient {
             throw new OperatorError(
                     ("cannot read %s: run this command as root on a server, with --data-dir if the data directory is "
                                     + "not the default")
-                            .formatted(serverDirectory.resolve("token")),
+                            .formatted(NodeFile.TOKEN.inServer(serverDirectory)),
                     e);
         }
     }

@@ -3,6 +3,7 @@ package io.kvorum.site;
 import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Sha256;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.BackedUpFile;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +37,7 @@ public record SiteSettingsFile(
                             .orElse(EMPTY);
         } catch (JacksonException | UncheckedIOException _) {
             throw new OperatorError("%s is unreadable or damaged; copy it from another server"
-                    .formatted(serverDirectory.resolve("site-settings")));
+                    .formatted(NodeFile.SITE_SETTINGS.inServer(serverDirectory)));
         }
     }
 
@@ -46,7 +47,7 @@ public record SiteSettingsFile(
     }
 
     private static BackedUpFile file(Path serverDirectory) {
-        return new BackedUpFile(serverDirectory.resolve("site-settings"), "rw-------");
+        return new BackedUpFile(NodeFile.SITE_SETTINGS.inServer(serverDirectory), "rw-------");
     }
 
     public void write(Path serverDirectory) {

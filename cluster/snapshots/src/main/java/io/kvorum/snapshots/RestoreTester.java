@@ -2,6 +2,7 @@ package io.kvorum.snapshots;
 
 import io.kvorum.engine.state.SpareSpace;
 import io.kvorum.files.Directories;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotDetails;
 import io.kvorum.snapshots.RestoreTestResult.Outcome;
@@ -41,7 +42,7 @@ final class RestoreTester {
 
     RestoreTester(Path serverDirectory, Supplier<Spare> spare, InstantSource clock) {
         this.serverDirectory = serverDirectory;
-        this.scratch = serverDirectory.resolve("db/restore-test");
+        this.scratch = NodeFile.RESTORE_TEST.inServer(serverDirectory);
         this.spare = spare;
         this.clock = clock;
     }

@@ -4,6 +4,7 @@ import io.kvorum.http.client.ServerClient;
 import io.kvorum.http.client.ServerJson;
 import io.kvorum.http.client.ServerRequest;
 import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
@@ -47,11 +48,11 @@ public final class SnapshotClient {
      * @throws SnapshotOperationFailed if the CA or the token cannot be read
      */
     public static SnapshotClient of(Path dataDirectory, URI server, @Nullable String token) {
-        Path authority = dataDirectory.resolve("server/tls/server-ca.crt");
-        Path tokenFile = dataDirectory.resolve("server/token");
+        Path authority = NodeFile.SERVER_CA.in(dataDirectory);
+        Path tokenFile = NodeFile.TOKEN.in(dataDirectory);
         try {
             String text = token == null
-                    ? ServerTokenFile.in(dataDirectory.resolve("server"))
+                    ? ServerTokenFile.in(NodeFile.SERVER.in(dataDirectory))
                             .read()
                             .orElseThrow(() -> new NoSuchFileException(tokenFile.toString()))
                     : token;

@@ -1,6 +1,7 @@
 package io.kvorum.snapshots;
 
 import io.kvorum.model.Sha256;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
@@ -49,7 +50,7 @@ public final class Snapshots implements ServerComponent {
         var clock = InstantSource.system();
         this.records =
                 new SnapshotFileController(cluster, new SnapshotEvents(cluster, node, clock, new SecureRandom()), node);
-        var history = new SnapshotHistory(settings.serverDirectory().resolve("db/snapshot-history.json"));
+        var history = new SnapshotHistory(NodeFile.SNAPSHOT_HISTORY.inServer(settings.serverDirectory()));
         this.newest = new NewestSnapshot(new SnapshotCatalogue(settings.directory()), node, LIST_TIMEOUT);
         this.monitor = new SnapshotMonitor(settings, node, newest, history, clock);
         var announcer = new SnapshotObserver() {
@@ -68,7 +69,7 @@ public final class Snapshots implements ServerComponent {
         this.endpoint = new SnapshotEndpoint(service, node);
         var tester = new RestoreTester(
                 settings.serverDirectory(),
-                () -> RestoreTester.Spare.of(settings.serverDirectory().resolve("db")),
+                () -> RestoreTester.Spare.of(NodeFile.DB.inServer(settings.serverDirectory())),
                 clock);
         this.restoreTests = new RestoreTestSchedule(
                 settings.restoreTestInterval(),

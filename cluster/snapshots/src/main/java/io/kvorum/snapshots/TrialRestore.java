@@ -4,6 +4,7 @@ import io.kvorum.engine.state.RestoredKeys;
 import io.kvorum.files.FileDamage;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Revision;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.BootstrapCipher;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.ServerTokenFile;
@@ -54,7 +55,7 @@ final class TrialRestore {
         if (seen.bootstrap().isEmpty()) {
             throw new SnapshotOperationFailed("the snapshot does not contain the cluster's CAs and keys");
         }
-        Path file = serverDirectory.resolve("token");
+        Path file = NodeFile.TOKEN.inServer(serverDirectory);
         if (!ServerTokenFile.in(serverDirectory).read().equals(FileDamage.text(file))) {
             throw new SnapshotOperationFailed(
                     "%s is missing or damaged; restart the server to restore it from token.backup, then check your copies of it"

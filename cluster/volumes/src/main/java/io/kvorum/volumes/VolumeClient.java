@@ -4,6 +4,7 @@ import io.kvorum.http.client.ServerClient;
 import io.kvorum.http.client.ServerRequest;
 import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.Trust;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -28,7 +29,7 @@ public record VolumeClient(Path serverDirectory, URI server) {
                 .collect(Collectors.joining());
         var request = ServerRequest.post(VolumeService.PATH + "?operation=" + operation + query);
         try {
-            return new ServerClient(server, Trust.forLocalAdmin(serverDirectory.resolve("tls")))
+            return new ServerClient(server, Trust.forLocalAdmin(NodeFile.TLS.inServer(serverDirectory)))
                     .send(request.within(DEADLINE))
                     .read(type);
         } catch (ServerRequestFailed e) {

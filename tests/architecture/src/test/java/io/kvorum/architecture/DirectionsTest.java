@@ -82,7 +82,17 @@ class DirectionsTest {
         modules.put("network", Set.of("model", "process", "files", "client"));
         modules.put(
                 "kubelet",
-                Set.of("model", "process", "replication", "files", "client", "http", "cri", "network", "apimachinery"));
+                Set.of(
+                        "model",
+                        "process",
+                        "replication",
+                        "files",
+                        "client",
+                        "http",
+                        "cri",
+                        "network",
+                        "apimachinery",
+                        "pki"));
         modules.put(
                 "volumebackup",
                 Set.of("model", "process", "files", "http", "restic", "replication", "client", "cri", "kubelet"));

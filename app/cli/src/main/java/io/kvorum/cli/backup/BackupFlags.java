@@ -11,6 +11,7 @@ import io.kvorum.cli.options.OutputFormat;
 import io.kvorum.cli.snapshot.SnapshotS3Flags;
 import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.server.config.ConfigurationFiles;
@@ -100,18 +101,18 @@ final class BackupFlags {
         require(givenToken().isPresent(), "set K3S_TOKEN or --token to the token as it is stored away from the site");
         String given = parsed(() -> ServerToken.parse(givenToken().orElseThrow().strip()))
                 .password();
-        if (ServerTokenFile.read(dataDir().resolve("server"))
+        if (ServerTokenFile.read(NodeFile.SERVER.in(dataDir()))
                 .filter(current -> current.password().equals(given))
                 .isEmpty()) {
             throw new OperatorError("that is not the token in %s; run this on a server, with a new copy"
-                    .formatted(dataDir().resolve("server/token")));
+                    .formatted(NodeFile.TOKEN.in(dataDir())));
         }
     }
 
     /** Returns the given token, or else this host's. */
     String token() {
         return givenToken()
-                .or(() -> ServerTokenFile.in(dataDir().resolve("server")).read())
+                .or(() -> ServerTokenFile.in(NodeFile.SERVER.in(dataDir())).read())
                 .orElseThrow(() -> new OperatorError("this host has no server token; set --token"))
                 .strip();
     }
@@ -128,7 +129,7 @@ final class BackupFlags {
         require(
                 !target.isEmpty(),
                 "set --claim or --node to restore volumes, or --backup-target to restore the whole site on this host");
-        Path directory = dataDir().resolve("server");
+        Path directory = NodeFile.SERVER.in(dataDir());
         String text = token();
         S3Options options = SnapshotSettingsReader.s3(
                         new ConfigurationFiles(NodeSettings.CONFIG_FILE), null, System.getenv())

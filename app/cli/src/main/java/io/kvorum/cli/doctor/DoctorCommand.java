@@ -1,5 +1,6 @@
 package io.kvorum.cli.doctor;
 
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.status.doctor.DoctorReport;
 import io.kvorum.status.doctor.bundle.LogTail;
 import io.kvorum.status.doctor.bundle.SupportBundle;
@@ -107,7 +108,8 @@ public final class DoctorCommand implements Callable<Integer> {
         archive.addText("logs/k3s.log", configuration.log());
         archive.addText(
                 "logs/containerd.log",
-                LogTail.ofFile(configuration.node().host().dataDir().resolve("agent/containerd/containerd.log")));
+                LogTail.ofFile(
+                        NodeFile.CONTAINERD_LOG.in(configuration.node().host().dataDir())));
         archive.write(file, report.time());
         spec.commandLine().getErr().println("Wrote the support bundle to " + file);
     }

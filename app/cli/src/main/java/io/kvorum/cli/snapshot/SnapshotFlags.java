@@ -1,6 +1,7 @@
 package io.kvorum.cli.snapshot;
 
 import io.kvorum.cli.options.NodeSettings;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.server.config.ConfigurationFiles;
 import io.kvorum.server.config.SnapshotSettingsReader;
@@ -112,7 +113,7 @@ final class SnapshotFlags {
 
     /** Returns the snapshots on this host, without contacting a server. */
     LocalSnapshots local(PrintWriter err) {
-        Path place = directory == null ? dataDir.resolve("server/db/snapshots") : directory;
+        Path place = directory == null ? NodeFile.SNAPSHOTS.in(dataDir) : directory;
         return new LocalSnapshots(place, err::println);
     }
 
@@ -135,7 +136,7 @@ final class SnapshotFlags {
 
     /** Like {@link LocalSnapshots#inspect}, for a local or S3 snapshot. If the command line has a token, only that token is checked. */
     JsonNode inspect(ResolvedSnapshot found, PrintWriter err) {
-        Path directory = dataDir.resolve("server");
+        Path directory = NodeFile.SERVER.in(dataDir);
         boolean isTyped = command.commandLine().getParseResult().hasMatchedOption("--token");
         TokenSelection wanted =
                 isTyped ? TokenSelection.exactly(directory, token()) : TokenSelection.ofSettings(directory, token());
@@ -147,10 +148,10 @@ final class SnapshotFlags {
         String given = token();
         try {
             return given == null
-                    ? ServerTokenFile.in(dataDir.resolve("server"))
+                    ? ServerTokenFile.in(NodeFile.SERVER.in(dataDir))
                             .read()
                             .orElseThrow(() -> new SnapshotOperationFailed(
-                                    "%s is missing or damaged; set --token".formatted(dataDir.resolve("server/token"))))
+                                    "%s is missing or damaged; set --token".formatted(NodeFile.TOKEN.in(dataDir))))
                             .strip()
                     : given;
         } catch (UncheckedIOException e) {

@@ -2,6 +2,7 @@ package io.kvorum.server.config;
 
 import io.kvorum.membership.node.JoiningNode;
 import io.kvorum.model.IpFamily;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.server.config.ServerConfig.NodeSettings;
 import java.net.URI;
 import java.nio.file.Path;
@@ -33,12 +34,11 @@ public record AgentConfig(
     }
 
     public Path agentDirectory() {
-        return dataDir.resolve("agent");
+        return NodeFile.AGENT.in(dataDir);
     }
 
     public JoiningNode joiningNode() {
-        return new JoiningNode(
-                node.name(), node.addresses(), server, agentDirectory(), Path.of("/etc/rancher/node/password"));
+        return new JoiningNode(node.name(), node.addresses(), server, agentDirectory(), NodeFile.NODE_PASSWORD.path());
     }
 
     /** Returns the configuration with the node's addresses in the IP families of these ranges. */

@@ -1,5 +1,6 @@
 package io.kvorum.server.config;
 
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.snapshot.catalogue.Retention;
 import io.kvorum.snapshots.S3Options;
 import io.kvorum.snapshots.SnapshotSettings;
@@ -21,8 +22,8 @@ public final class SnapshotSettingsReader {
     }
 
     SnapshotSettings read() {
-        Path server = settings.get(NodeOptions.DATA_DIR).toAbsolutePath().resolve("server");
-        Path own = server.resolve("db/snapshots");
+        Path server = NodeFile.SERVER.in(settings.get(NodeOptions.DATA_DIR).toAbsolutePath());
+        Path own = NodeFile.SNAPSHOTS.inServer(server);
         Path directory = settings.find(ServerOptions.ETCD_SNAPSHOT_DIR)
                 .map(Path::toAbsolutePath)
                 .orElse(own);

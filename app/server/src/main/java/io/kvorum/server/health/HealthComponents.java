@@ -1,6 +1,7 @@
 package io.kvorum.server.health;
 
 import io.kvorum.datastore.SelectedDatastore;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.notifications.NotificationService;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.status.StatusService;
@@ -32,7 +33,8 @@ public final class HealthComponents {
 
         List<ServerComponent> components = new ArrayList<>(List.of(status));
         components.addAll(users.apply(status));
-        var history = new HealthHistory(context.config().serverDirectory().resolve("health-history"));
+        var history = new HealthHistory(
+                NodeFile.HEALTH_HISTORY.inServer(context.config().serverDirectory()));
         components.add(new HealthMonitor(status, history, new ProblemMetric(context.metrics())));
         components.addAll(StatusPageStartup.create(context, status::status, history));
         components.add(DoctorStartup.create(context.config(), context.membership(), context.clock()));

@@ -2,6 +2,7 @@ package io.kvorum.server.host;
 
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.BackedUpFile;
 import io.kvorum.server.config.HostInfo;
 import io.kvorum.server.config.Settings;
@@ -18,7 +19,7 @@ import java.util.random.RandomGenerator;
 
 /** Reads this host's name, IP addresses and node ID. */
 public final class LocalHost {
-    private static final Path NODE_ID = Path.of("/etc/rancher/node/id");
+    private static final Path NODE_ID = NodeFile.NODE_ID.path();
     private static final int NODE_ID_BYTES = 4;
 
     private LocalHost() {}

@@ -3,6 +3,7 @@ package io.kvorum.server.host;
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
 import io.kvorum.network.kernel.HostNetwork;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.server.config.NodeAddressSelector;
 import io.kvorum.server.config.NodeOptions;
 import io.kvorum.server.config.Settings;
@@ -51,7 +52,7 @@ final class NodeAddresses {
         return new NodeAddresses(
                 NodeAddressSelector.configuredIn(settings),
                 settings.find(NodeOptions.FLANNEL_IFACE),
-                new InterfaceRecord(settings.get(NodeOptions.DATA_DIR).resolve("agent")),
+                new InterfaceRecord(NodeFile.AGENT.in(settings.get(NodeOptions.DATA_DIR))),
                 HostNetwork::read);
     }
 

@@ -3,6 +3,7 @@ package io.kvorum.server.node;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.config.KubeletOptions;
 import io.kvorum.model.argument.ComponentArgument;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.server.config.ComponentArguments;
 import io.kvorum.server.config.ServerConfig;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ public final class EffectiveArguments {
     private EffectiveArguments() {}
 
     public static void logControlPlane(ServerConfig config) {
-        Path tls = config.serverDirectory().resolve("tls");
+        Path tls = NodeFile.TLS.inServer(config.serverDirectory());
         SortedMap<String, Object> api = supported(ComponentArguments.apiServer(), config.apiserverArguments());
         api.putAll(Map.of(
                 "client-ca-file", tls.resolve("client-ca.crt"),

@@ -8,6 +8,7 @@ import io.kvorum.kubelet.linux.Cgroups;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.network.NftCapabilities;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.process.CommandFailed;
 import io.kvorum.server.config.ServerConfig;
 import java.nio.file.Files;
@@ -141,7 +142,7 @@ public final class Prerequisites {
 
     /** Returns the reason why the node's snapshotter cannot work on this host. Finds none for a user other than root. */
     public static Optional<String> snapshotterFailure(Path dataDir, ServerConfig.NodeSettings node) {
-        Path existing = dataDir.toAbsolutePath().resolve("agent/containerd");
+        Path existing = NodeFile.CONTAINERD_ROOT.in(dataDir.toAbsolutePath());
         while (Files.notExists(existing) && existing.getParent() != null) {
             existing = existing.getParent();
         }

@@ -1,6 +1,7 @@
 package io.kvorum.server.node;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -42,7 +43,7 @@ public final class ResolvConfFiles {
      */
     public static ResolvConfFiles of(@Nullable Path given, Path agentDirectory) {
         return given == null
-                ? new ResolvConfFiles(MACHINE, agentDirectory.resolve("etc/resolv.conf"))
+                ? new ResolvConfFiles(MACHINE, NodeFile.RESOLV_CONF.inAgent(agentDirectory))
                 : new ResolvConfFiles(List.of(given), null);
     }
 

@@ -9,6 +9,7 @@ import io.kvorum.controlplane.EtcdApiStartup;
 import io.kvorum.ingress.TraefikController;
 import io.kvorum.localpath.LocalStorage;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.replicatedstorage.ReplicatedStorage;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.host.ServerPorts;
@@ -77,7 +78,8 @@ public final class PackagedComponents {
 
     /** Returns true if there is a K3s {@code .skip} file. A skipped component is not installed, but keeps running if it already is. */
     private boolean isSkipped(String name) {
-        return Files.exists(config.serverDirectory().resolve("manifests").resolve(name + ".yaml.skip"));
+        return Files.exists(
+                NodeFile.MANIFESTS.inServer(config.serverDirectory()).resolve(name + ".yaml.skip"));
     }
 
     private LoadBalancerSettings offer() {

@@ -8,6 +8,7 @@ import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.Version;
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.NodeMonitor;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.site.SiteRecord;
 import io.kvorum.site.SiteRollouts;
 import io.kvorum.site.node.Installation;
@@ -70,7 +71,7 @@ public record NodeRollouts(NodeContext context, String node, Path dataDir, NodeM
     }
 
     ReleaseFiles files() {
-        return new ReleaseFiles(dataDir.resolve("agent/upgrade"));
+        return new ReleaseFiles(NodeFile.DOWNLOADS.in(dataDir));
     }
 
     private RolloutFollower start(

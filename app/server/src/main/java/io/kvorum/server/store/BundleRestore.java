@@ -2,6 +2,7 @@ package io.kvorum.server.store;
 
 import io.kvorum.files.Directories;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.EnvelopeKey;
 import io.kvorum.server.config.ConfigurationFiles;
 import io.kvorum.server.config.OptionTable;
@@ -46,7 +47,7 @@ public final class BundleRestore {
     public String run(Path file, EnvelopeKey seal, InstantSource clock, Consumer<String> notes) {
         var bundle = new Bundle(file);
         BundleContent content = bundle.content(seal);
-        Path directory = dataDirectory.resolve("server/db/snapshots");
+        Path directory = NodeFile.SNAPSHOTS.in(dataDirectory);
         Path snapshot = directory.resolve("from-" + file.getFileName() + ".db");
         try {
             Directories.createPrivate(directory);
@@ -81,6 +82,6 @@ public final class BundleRestore {
     public static BundleContent.Directories directories(Path configFile, Path dataDirectory) {
         Path config = configFile.toAbsolutePath().getParent();
         return new BundleContent.Directories(
-                config == null ? configFile : config, dataDirectory.resolve("server/manifests"));
+                config == null ? configFile : config, NodeFile.MANIFESTS.in(dataDirectory));
     }
 }

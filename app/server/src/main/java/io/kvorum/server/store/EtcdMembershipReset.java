@@ -10,6 +10,7 @@ import io.kvorum.jraft.storage.LogUnusable;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.raft.MemberDamaged;
@@ -38,7 +39,7 @@ final class EtcdMembershipReset {
         MemberIdentity member = MemberIdentity.ensure(directory, config.node().name(), null);
         long cluster = new SecureRandom().nextLong();
         ServerCaStore.repair(config.serverDirectory());
-        var certificates = ServerCertificates.open(config.serverDirectory().resolve("tls"), clock);
+        var certificates = ServerCertificates.open(NodeFile.TLS.inServer(config.serverDirectory()), clock);
         try {
             JRaftLog log = EmbeddedStoreStartup.log(
                     config.controlPlane(), certificates, SubjectAltNames.of(config, member), member, StoreOrigin.DISK);

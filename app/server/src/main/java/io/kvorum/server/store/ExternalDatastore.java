@@ -19,6 +19,7 @@ import io.kvorum.membership.MemberIdentity;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.linux.DiskSpace;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.host.ServerPorts;
 import io.kvorum.snapshot.DatabaseContent;
@@ -92,8 +93,8 @@ public final class ExternalDatastore implements ServerStore {
         store = opened;
         whenItAnswers(() -> verified(opened));
         if (opened instanceof SqlStore database) {
-            var note = new LastSeenChangeFile(
-                    config.serverDirectory().resolve("db/server/newest-change"), database, clock);
+            var note =
+                    new LastSeenChangeFile(NodeFile.NEWEST_CHANGE.inServer(config.serverDirectory()), database, clock);
             whenItAnswers(() -> {
                 note.confirm();
                 return note;
@@ -102,7 +103,9 @@ public final class ExternalDatastore implements ServerStore {
         }
         // K3s treats any file in db/etcd as a sign of embedded etcd.
         MemberIdentity self = MemberIdentity.ensure(
-                config.serverDirectory().resolve("db/server"), config.node().name(), null);
+                NodeFile.SERVER_STATE.inServer(config.serverDirectory()),
+                config.node().name(),
+                null);
         var shared = new SharedBootstrapData(opened, config.serverDirectory(), config.agentDirectory());
         ServerFiles files = whenItAnswers(() -> files(shared, self));
         new DatastoreMarkerFile(config.serverDirectory()).write(datastore);
@@ -243,7 +246,7 @@ public final class ExternalDatastore implements ServerStore {
     }
 
     private long freeBytes() {
-        Path directory = config.serverDirectory().resolve("db");
+        Path directory = NodeFile.DB.inServer(config.serverDirectory());
         try {
             return DiskSpace.freeBytes(directory);
         } catch (IOException e) {

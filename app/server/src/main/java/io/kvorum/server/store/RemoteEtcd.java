@@ -14,6 +14,7 @@ import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.UrlHost;
 import io.kvorum.mvcc.Lease;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.ServerToken;
@@ -62,7 +63,7 @@ public final class RemoteEtcd implements ServerStore {
         this.config = config;
         this.parts = parts;
         this.clock = clock;
-        this.directory = config.serverDirectory().resolve("db/server");
+        this.directory = NodeFile.SERVER_STATE.inServer(config.serverDirectory());
         this.endpointsFile = directory.resolve("etcd-endpoints");
     }
 

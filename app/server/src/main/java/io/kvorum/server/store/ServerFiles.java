@@ -4,6 +4,7 @@ import io.kvorum.certificates.ServerCaStore;
 import io.kvorum.certificates.TokenFiles;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.model.argument.ArgumentValues;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.ServerTokenFile;
@@ -44,10 +45,10 @@ public record ServerFiles(
             }
             ServerCaStore.repair(config.serverDirectory());
         }
-        if (!Files.exists(config.serverDirectory().resolve("tls/server-ca.crt"))) {
+        if (!Files.exists(NodeFile.SERVER_CA.inServer(config.serverDirectory()))) {
             ClockCheck.await(clock, CLOCK_TIMEOUT);
         }
-        var certificates = ServerCertificates.begin(config.serverDirectory().resolve("tls"), clock);
+        var certificates = ServerCertificates.begin(NodeFile.TLS.inServer(config.serverDirectory()), clock);
         ServerToken token =
                 TokenFiles.ensure(config.serverDirectory(), config.tokens().token(), certificates.serverCaPem());
         TokenFiles.showForAgents(config.serverDirectory(), config.tokens().agentToken(), token);

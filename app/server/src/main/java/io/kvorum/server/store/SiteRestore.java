@@ -8,6 +8,7 @@ import io.kvorum.files.AtomicFile;
 import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.membership.TrustedCluster;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.snapshots.restore.BundleContent;
 import java.io.IOException;
@@ -36,7 +37,7 @@ public record SiteRestore(Path configFile, Path dataDirectory, Map<String, Strin
         if (!replacesDatastore
                 && !hasDrill()
                 && Stream.of("etcd", "state.db")
-                        .map(dataDirectory.resolve("server/db")::resolve)
+                        .map(NodeFile.DB.in(dataDirectory)::resolve)
                         .anyMatch(Files::exists)) {
             throw new OperatorError(
                     "this host already has a datastore; stop all servers, and add --cluster-reset to replace it");

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The name of a node that has no record of it, as K3s and release 1.1.0 left it: the name in the kubelet's certificates. Stateless. */
+/** The name in the kubelet's certificates, for a node without a record of it, as in data of K3s and of formats 1 to 5. Stateless. */
 public final class CertifiedName {
     private static final Pattern COMMON_NAME = Pattern.compile("(?:^|,)CN=(?:system:node:)?([a-z0-9.-]+)(?:,|$)");
 

@@ -4,7 +4,7 @@ import io.kvorum.nodestate.NodeFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A server directory without {@code served}, as K3s and the first stored formats left it. The first start writes that file. Stateless. */
+/** A server directory without {@code served}, as in data of K3s and of formats 1 to 3. The first start writes that file. Stateless. */
 public final class UnmarkedServer {
     private UnmarkedServer() {}
 

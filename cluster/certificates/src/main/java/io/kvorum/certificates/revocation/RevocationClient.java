@@ -4,6 +4,7 @@ import io.kvorum.http.client.ServerClient;
 import io.kvorum.http.client.ServerRequest;
 import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.Trust;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -46,7 +47,7 @@ public final class RevocationClient {
 
     /** @param serverDirectory {@code <data-dir>/server} of a local server */
     public RevocationClient(Path serverDirectory, URI server) {
-        this.client = new ServerClient(server, Trust.forLocalAdmin(serverDirectory.resolve("tls")));
+        this.client = new ServerClient(server, Trust.forLocalAdmin(NodeFile.TLS.inServer(serverDirectory)));
     }
 
     /** @param isForced true to revoke a name that the cluster does not know */

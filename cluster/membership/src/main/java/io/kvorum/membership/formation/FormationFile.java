@@ -1,5 +1,6 @@
 package io.kvorum.membership.formation;
 
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.BackedUpFile;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -37,6 +38,6 @@ public record FormationFile(Path serverDirectory) {
     }
 
     private BackedUpFile file() {
-        return new BackedUpFile(serverDirectory.resolve("formation"), "rw-------");
+        return new BackedUpFile(NodeFile.FORMATION.inServer(serverDirectory), "rw-------");
     }
 }

@@ -1,7 +1,5 @@
 package io.kvorum.snapshots.restore;
 
-import io.kvorum.files.AtomicFile;
-import io.kvorum.files.Directories;
 import io.kvorum.files.FileDamage;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
@@ -9,17 +7,16 @@ import io.kvorum.model.KeyRange;
 import io.kvorum.model.OperatorError;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.NodeRecord;
 import io.kvorum.store.KeyScan;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
-import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,29 +34,25 @@ import tools.jackson.databind.node.ObjectNode;
 public final class RestoredNodes {
     private static final Logger LOG = LoggerFactory.getLogger(RestoredNodes.class);
 
-    private final Path marker;
+    private final NodeRecord marker;
     private final Path clusterIdFile;
 
     public RestoredNodes(Path etcdDirectory) {
-        this.marker = etcdDirectory.resolveSibling("replaced-cluster");
+        this.marker = new NodeRecord(
+                NodeFile.REPLACED_CLUSTER,
+                etcdDirectory.resolveSibling(NodeFile.REPLACED_CLUSTER.path().getFileName()));
         this.clusterIdFile = etcdDirectory.resolve("cluster-id");
     }
 
-    /** Writes the marker file. Only logs a failure, because a full disk must not prevent the recovery. */
     public void beforeReset() {
-        try {
-            if (!isPending()) {
-                Directories.createPrivate(Objects.requireNonNull(marker.getParent()));
-                AtomicFile.write(marker, text(clusterIdFile), "rw-------");
-            }
-        } catch (IOException | UncheckedIOException e) {
-            logFailure(e);
+        if (!isPending()) {
+            marker.write(text(clusterIdFile));
         }
     }
 
     /** Returns true if a reset has taken effect and the Nodes are not marked yet. */
     public boolean isPending() {
-        return Files.exists(marker) && !text(marker).equals(text(clusterIdFile));
+        return marker.exists() && !text(marker.file()).equals(text(clusterIdFile));
     }
 
     private static String text(Path file) {
@@ -107,7 +100,7 @@ public final class RestoredNodes {
 
     /** Deletes the marker file. */
     public void cancel() {
-        AtomicFile.delete(marker);
+        marker.delete();
     }
 
     private static boolean setUnknown(ObjectNode node, String reason, Instant now) {

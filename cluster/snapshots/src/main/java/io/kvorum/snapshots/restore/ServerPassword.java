@@ -1,5 +1,6 @@
 package io.kvorum.snapshots.restore;
 
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.ServerTokenFile;
@@ -38,7 +39,7 @@ public final class ServerPassword {
      * @throws SnapshotOperationFailed if the token cannot be read
      */
     static Optional<String> of(Path serverDirectory, @Nullable String given) {
-        Path file = serverDirectory.resolve("token");
+        Path file = NodeFile.TOKEN.inServer(serverDirectory);
         try {
             if (given != null) {
                 return Optional.of(ServerToken.parse(given).password());

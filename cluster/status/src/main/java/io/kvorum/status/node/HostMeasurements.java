@@ -8,6 +8,7 @@ import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.linux.FileSystemUsage;
 import io.kvorum.model.linux.ProcFile;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.status.rule.FsyncTime;
 import io.kvorum.status.rule.HostLimits;
 import java.io.IOException;
@@ -32,11 +33,11 @@ public final class HostMeasurements {
     public static List<Path> directories(Path dataDir) {
         return List.of(
                 dataDir,
-                dataDir.resolve("server/db"),
-                dataDir.resolve("agent/containerd"),
-                dataDir.resolve("storage"),
-                Path.of("/var/lib/kubelet"),
-                Path.of("/var/lib/kubelet/root-dir"));
+                NodeFile.DB.in(dataDir),
+                NodeFile.CONTAINERD_ROOT.in(dataDir),
+                NodeFile.LOCAL_VOLUMES.in(dataDir),
+                NodeFile.KUBELET_ROOT.path(),
+                NodeFile.ROOT_LINK.path());
     }
 
     public static void addTo(NodeMonitor monitor, Path dataDir) {

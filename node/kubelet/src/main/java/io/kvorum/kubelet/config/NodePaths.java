@@ -1,19 +1,20 @@
 package io.kvorum.kubelet.config;
 
+import io.kvorum.nodestate.NodeFile;
 import java.nio.file.Path;
 
 /** The kubelet's directories and files, at the same paths as in K3s. */
 public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path containerLogs) {
-    static final Path DEFAULT_ROOT = Path.of("/var/lib/kubelet");
+    static final Path DEFAULT_ROOT = NodeFile.KUBELET_ROOT.path();
 
     /** Returns the standard paths for a data directory such as {@code /var/lib/rancher/k3s}. */
     public static NodePaths under(Path data) {
         return new NodePaths(
-                data.resolve("agent"),
+                NodeFile.AGENT.in(data),
                 DEFAULT_ROOT,
-                Path.of("/run/k3s"),
-                Path.of("/var/log/pods"),
-                Path.of("/var/log/containers"));
+                NodeFile.RUN.path(),
+                NodeFile.POD_LOGS.path(),
+                NodeFile.CONTAINER_LOGS.path());
     }
 
     public NodePaths withRoot(Path root) {
@@ -21,36 +22,36 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
     }
 
     public Path images() {
-        return agent.resolve("images");
+        return NodeFile.IMAGES.inAgent(agent);
     }
 
     public Path staticPods() {
-        return agent.resolve("pod-manifests");
+        return NodeFile.STATIC_PODS.inAgent(agent);
     }
 
     public Path kubeletConfigs() {
-        return agent.resolve("etc/kubelet.conf.d");
+        return NodeFile.KUBELET_CONFIGS.inAgent(agent);
     }
 
     public Path containerdConfig() {
-        return agent.resolve("etc/containerd/config.toml");
+        return NodeFile.CONTAINERD_CONFIG.inAgent(agent);
     }
 
     /** The file that names the CRI socket for crictl. */
     public Path crictlConfig() {
-        return agent.resolve("etc/crictl.yaml");
+        return NodeFile.CRICTL_CONFIG.inAgent(agent);
     }
 
     public Path registryHosts() {
-        return agent.resolve("etc/containerd/certs.d");
+        return NodeFile.REGISTRY_HOSTS.inAgent(agent);
     }
 
     public Path wireGuardKey() {
-        return agent.resolve("wireguard.key");
+        return NodeFile.WIREGUARD_KEY.inAgent(agent);
     }
 
     public Path cniConfig() {
-        return agent.resolve("etc/cni/net.d");
+        return NodeFile.CNI_CONFIG.inAgent(agent);
     }
 
     /** The directory in which K3s users install additional CNI plugins, such as Multus and Istio. */
@@ -59,7 +60,7 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
     }
 
     public Path containerdRoot() {
-        return agent.resolve("containerd");
+        return NodeFile.CONTAINERD_ROOT.inAgent(agent);
     }
 
     public Path containerdLog() {
@@ -106,7 +107,7 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
 
     /** Records which namespaces may use the images that were pulled with credentials. */
     public Path imagePullRecords() {
-        return agent.resolve("image-pulls");
+        return NodeFile.IMAGE_PULLS.inAgent(agent);
     }
 
     public Path pods() {

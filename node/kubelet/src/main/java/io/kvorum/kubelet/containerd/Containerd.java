@@ -7,6 +7,7 @@ import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.process.CommandFailed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,7 +38,7 @@ public final class Containerd implements AutoCloseable {
     private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(30);
     private static final Duration LOG_CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final long LARGEST_LOG_BYTES = 20L << 20;
-    private static final Path CNI_RECORDS = Path.of("/var/lib/cni");
+    private static final Path CNI_RECORDS = NodeFile.CNI.path();
 
     private final ContainerdSettings settings;
     private final NodePrograms programs;

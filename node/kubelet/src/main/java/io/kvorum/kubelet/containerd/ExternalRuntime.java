@@ -7,6 +7,7 @@ import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.pod.runtime.PodLabels;
+import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -96,6 +97,6 @@ public final class ExternalRuntime {
     }
 
     private static Path record(NodePaths paths) {
-        return paths.agent().resolve("etc/external-runtime");
+        return NodeFile.EXTERNAL_RUNTIME.inAgent(paths.agent());
     }
 }

@@ -10,6 +10,7 @@ import io.kvorum.http.HttpsServer;
 import io.kvorum.http.Tls;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.registry.RegistryHosts;
+import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -117,7 +118,7 @@ public final class ImageMirror implements AutoCloseable {
                     .withOwnMirror(new RegistryHosts.OwnMirror(
                             "https://127.0.0.1:" + PORT,
                             authorities,
-                            paths.agent().resolve("client-kubelet.crt"),
+                            NodeFile.KUBELET_CLIENT_CERTIFICATE.inAgent(paths.agent()),
                             paths.agent().resolve("client-kubelet.key")))
                     .writeInto(paths.registryHosts());
         } catch (IOException e) {

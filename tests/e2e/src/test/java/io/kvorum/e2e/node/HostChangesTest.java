@@ -180,8 +180,13 @@ class HostChangesTest {
         LAB.spawn("h2", SERVICE, agent);
 
         String fields = "jsonpath={range .items[*]}{.metadata.name}={.metadata.annotations.k3s\\.io/hostname} {end}";
-        Supplier<String> nodes = () -> CLUSTER.tryKubectl("h1", "get", "nodes", "-o", fields).out().strip();
-        Await.until("both hosts", LIMIT, () -> nodes.get().contains("=office") && nodes.get().contains("=shop"), nodes);
+        Supplier<String> nodes = () ->
+                CLUSTER.tryKubectl("h1", "get", "nodes", "-o", fields).out().strip();
+        Await.until(
+                "both hosts",
+                LIMIT,
+                () -> nodes.get().contains("=office") && nodes.get().contains("=shop"),
+                nodes);
         assertThat(nodes.get()).isEqualTo("h1=office h2=shop");
         Await.until("the data", LIMIT, () -> inTill("cat /data/ledger").out().equals("sales\n"), HostChangesTest::log);
         assertThat(sh("cat /var/lib/rancher/k3s/agent/etc/node-name")).endsWith("\nh2");

@@ -1,6 +1,7 @@
 package io.kvorum.status.doctor.probe;
 
 import io.kvorum.model.task.BoundedCall;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.Pem;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.Facts;
@@ -151,7 +152,7 @@ public final class FactGatherer {
                         .filter(known ->
                                 known.at("/datastore/kind").asString("").equals("SQLite"))
                         .isPresent()
-                && Files.exists(local.host().dataDir().resolve("server/known-damage"));
+                && Files.exists(NodeFile.KNOWN_DAMAGE.in(local.host().dataDir()));
     }
 
     private static <T> List<BoundedCall<Answer<T>>> request(
@@ -258,7 +259,7 @@ public final class FactGatherer {
     }
 
     private Fact<List<String>> localNames(LocalNode.Server server, boolean isServing) {
-        Path file = local.host().dataDir().resolve("server/tls/serving-kube-apiserver.crt");
+        Path file = NodeFile.API_CERTIFICATE.in(local.host().dataDir());
         return Fact.gather(
                 LIMIT,
                 () -> isServing

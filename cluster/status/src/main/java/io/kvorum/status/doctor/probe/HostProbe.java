@@ -2,6 +2,7 @@ package io.kvorum.status.doctor.probe;
 
 import io.kvorum.model.linux.ProcFile;
 import io.kvorum.model.task.BoundedCall;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.snapshots.restore.LocalSnapshots;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.HostFacts;
@@ -45,7 +46,7 @@ public final class HostProbe {
         if (datastore == null) {
             return new HostFacts(Fact.await(disks), Fact.await(memory), Fact.await(uplink), null, null);
         }
-        var fsync = BoundedCall.start(LIMIT, () -> fsync(plan.dataDir().resolve("server/db")));
+        var fsync = BoundedCall.start(LIMIT, () -> fsync(NodeFile.DB.in(plan.dataDir())));
         var snapshots = BoundedCall.start(LIMIT, () -> snapshots(plan.dataDir(), datastore));
         return new HostFacts(
                 Fact.await(disks), Fact.await(memory), Fact.await(uplink), Fact.await(fsync), Fact.await(snapshots));
@@ -89,8 +90,8 @@ public final class HostProbe {
 
     static HostFacts.Snapshots snapshots(Path dataDir, HostPlan.Datastore datastore) throws IOException {
         Path directory = datastore.snapshotDirectory();
-        Instant joined = Files.getLastModifiedTime(dataDir.resolve("server/tls/server-ca.crt"))
-                .toInstant();
+        Instant joined =
+                Files.getLastModifiedTime(NodeFile.SERVER_CA.in(dataDir)).toInstant();
         try (Stream<Path> files = Files.exists(directory) ? Files.list(directory) : Stream.empty()) {
             Instant newest = files.filter(file -> !LocalSnapshots.isStale(file))
                     .map(file -> SNAPSHOT_NAME.matcher(file.getFileName().toString()))

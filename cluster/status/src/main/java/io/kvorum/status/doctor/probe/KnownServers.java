@@ -1,5 +1,6 @@
 package io.kvorum.status.doctor.probe;
 
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.status.doctor.facts.LocalNode;
 import java.io.IOException;
 import java.net.URI;
@@ -35,7 +36,7 @@ public final class KnownServers {
                     .flatMap(each -> url("https://" + each.asString("")).stream())
                     .toList();
         }
-        return text(dataDir.resolve("server/cluster"))
+        return text(NodeFile.KNOWN_SERVERS.in(dataDir))
                 .lines()
                 .flatMap(line -> url(line).stream())
                 .map(url ->
