@@ -1,15 +1,31 @@
 #!/bin/sh
 # Returns a node to the last binary and configuration with which it was healthy. It needs no part of the new release, and runs from a
 # copy in its state directory. See docs/decisions/sites.md.
-# usage: rollback.sh setup STATE BINARY RELEASES_FILE CONFIG | begin | start | confirm | return REASON | restart | is-edited | is-rejected BINARY
+# usage: rollback.sh setup STATE BINARY RELEASES_FILE CONFIG | begin | start | confirm | return REASON [keep] | restart | is-edited
 #
 # The state directory is named after the service:
 #   sets/ID     copies of the configuration files, the header of the binary, and their checksum
 #   good        the ID of the set to return to
 #   trial       the ID of the set that the service has started with, until the node confirms it
-#   requested   the next change comes from the install script or an upgrade; "strict" while that change is on trial
-#   returning   the reason of a rollback that is in progress; "returned" afterwards
 #   rejected    the set that was replaced by the last rollback
+#   rejected-binaries   the binaries that were rolled back, unless with "keep"; Plans and scheduled upgrades skip them
+#
+# The state is the first of these whose file exists: returning, requested, strict, trial, returned, good. The files returning and returned
+# hold the reason. The service runs "start" before each of its starts. Each transition can be repeated after a power loss.
+#
+#   from            event                                                      to
+#   (no state)      setup                                                      trial, without a set to return to
+#   not returning   begin: the installer is about to change a running node     requested
+#   requested       start with changed files                                   strict
+#   good, returned  start with changed files, after an edit by hand            trial
+#   trial, strict   start with the same files                                  the same state; the start is counted
+#   trial, strict   start with other changed files                             trial
+#   not returning   start with the good files                                  good, or still returned
+#   trial, strict   confirm: the node is healthy                               good
+#   strict          the watcher counts four starts, or the time limit passes   returning
+#   trial           the time limit passes while the starts still fail          returning; otherwise the watcher ends
+#   any             return, if the good set is intact                          returning
+#   returning       the good set is restored, at once or by the next start     returned
 set -u
 umask 077
 unset NOTIFY_SOCKET
@@ -102,9 +118,15 @@ start() {
   fi
   echo >>"$run/starts"
   if [ -e "$state/good" ] && [ "$limit" != 0 ] && ! grep -qsF "$state" "/proc/$(text "$run/pid")/cmdline"; then
-    setsid sh "$state/rollback.sh" watch </dev/null 9>&- &
-    echo $! >"$run/pid"
+    start_watcher 9>&-
   fi
+}
+
+# systemd may kill what ExecStartPre leaves behind, so the watcher gets a unit of its own.
+start_watcher() {
+  is_systemd && timeout 30 systemd-run --quiet --no-block --collect --description="Rollback timer of $service" \
+    --property="SyslogIdentifier=$service-rollback" --setenv="KVORUM_ROLLBACK_SECONDS=$limit" /bin/sh "$state/rollback.sh" watch && return
+  setsid sh "$state/rollback.sh" watch </dev/null &
 }
 
 # Can be repeated after a power loss at any point.
@@ -129,7 +151,7 @@ restore() {
   mv -f "$state/returning" "$state/returned" && rm -f "$state/trial" "$state/requested" "$state/strict" && sync "$state"
 }
 
-roll_back() { # REASON
+roll_back() { # REASON [keep]
   if [ ! -s "$state/sets/$(text "$state/good")/header" ] || ! is_intact "$state/sets/$(text "$state/good")"; then
     echo "$service has no intact copy of an earlier release or configuration to return to" >&2
     return 1
@@ -138,20 +160,15 @@ roll_back() { # REASON
     echo "returning $service to its previous release and configuration: $1; the replaced files are in $state/rejected" >&2
     # A full disk must not prevent the rollback.
     save "$state/rejected"
-    is_same "$binary" "$state/sets/$(text "$state/good")" || header "$binary" | checksum >>"$state/rejected-binaries"
+    [ "${2:-}" = keep ] || is_same "$binary" "$state/sets/$(text "$state/good")" || header "$binary" | checksum >>"$state/rejected-binaries"
     echo "$1" | write "$state/returning" || : >"$state/returning"
   fi
   restore && restart
 }
 
-# Release 1.0.0 and earlier ones do not report their health.
-is_earlier_release() {
-  commands=$(timeout 60 "$binary" --help 2>/dev/null) && echo "$commands" | grep -q '^ *etcd-snapshot ' &&
-    ! echo "$commands" | grep -q '^ *upgrade '
-}
-
 # Counts seconds instead of reading the clock, which may jump. The node creates the file "healthy" while it is.
 watch() {
+  echo $$ >"$run/pid"
   watched='' starts=0 waited=0 steady=0 stopped=0
   while sleep 2 && trial=$(text "$state/trial") && [ -d "$run" ] && [ "$stopped" -lt 60 ]; do
     if [ -e "$run/healthy" ]; then rm -f "$run/healthy" "$run/starts" && waited=0; fi
@@ -165,8 +182,6 @@ watch() {
       sh "$state/rollback.sh" return "the service did not start"
     elif [ "$waited" -lt "$limit" ]; then
       continue
-    elif is_earlier_release; then
-      sh "$state/rollback.sh" confirm
     elif [ -e "$state/strict" ]; then
       sh "$state/rollback.sh" return "it was not healthy within $limit s$(text "$run/trouble" | sed 's/^./: &/')"
     else
@@ -193,7 +208,6 @@ case ${1:-} in
   watch) watch; exit ;;
   restart) restart; exit ;;
   is-edited) [ "$(identify)" != "$(text "$state/trial" || text "$state/good")" ]; exit ;;
-  is-rejected) grep -qsx "$(header "$2" | checksum)" "$state/rejected-binaries"; exit ;;
 esac
 exec 9>"$run/lock"
 ! command -v flock >/dev/null || timeout 120 flock 9 || exit
@@ -203,6 +217,6 @@ case ${1:-} in
   begin) { [ -e "$state/good" ] || confirm; } && rm -f "$state/returned" && : | write "$state/requested" ;;
   start) start ;;
   confirm) confirm ;;
-  return) roll_back "$2" ;;
+  return) roll_back "$2" "${3:-}" ;;
   *) sed -n '4s/^# //p' "$0" >&2; exit 2 ;;
 esac

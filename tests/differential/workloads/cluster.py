@@ -14,7 +14,7 @@ import yaml
 
 from client import Server
 
-KUBECTL = pathlib.Path(__file__).parents[3] / "dist/target/kvorum/tools/kubectl"
+KUBECTL = pathlib.Path(__file__).parents[3] / "dist/target/kvorum/programs/bin/kubectl"
 MERGE, STRATEGIC = "application/merge-patch+json", "application/strategic-merge-patch+json"
 JSON_PATCH, APPLY = "application/json-patch+json", "application/apply-patch+yaml"
 # Multiplies every timeout, for a slow or busy host.

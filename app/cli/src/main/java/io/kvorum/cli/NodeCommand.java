@@ -2,6 +2,7 @@ package io.kvorum.cli;
 
 import io.kvorum.certificates.revocation.RevocationClient;
 import io.kvorum.cli.options.NodeSettings;
+import io.kvorum.cli.site.InstallCommand;
 import io.kvorum.server.host.Logging;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Spec;
         name = "node",
         mixinStandardHelpOptions = true,
         description = "Revoke an agent's credentials, or allow its name again.",
-        subcommands = {NodeCommand.Revoke.class, NodeCommand.Allow.class})
+        subcommands = {NodeCommand.Revoke.class, NodeCommand.Allow.class, InstallCommand.class})
 final class NodeCommand implements Runnable {
     private static final String SERVER_TOKEN = """
               The server token: run `k3s token rotate`. This token gives access to the CA keys. If the host could reach a
@@ -151,8 +152,7 @@ final class NodeCommand implements Runnable {
         if (result.unconfirmed().isEmpty()) {
             return 0;
         }
-        err.println(
-                "A server applies the change when it rejoins the quorum. A server of an earlier release must be upgraded first.");
+        err.println("A server applies the change when it rejoins the quorum.");
         return 1;
     }
 }

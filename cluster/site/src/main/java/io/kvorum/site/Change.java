@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys the names of the changed settings
  * @param settings all settings after the change, {@linkplain SettingsCipher encrypted}
  * @param scheduled true if the restarts must begin within the upgrade window
+ * @param skipsRejected true if a node must not install a release from which it was rolled back
  */
 public record Change(
         @Nullable Release release,
@@ -19,9 +20,10 @@ public record Change(
         String sourceUrl,
         List<String> keys,
         String settings,
-        boolean scheduled) {
+        boolean scheduled,
+        boolean skipsRejected) {
     public static Change ofSettings(List<String> keys, String settings) {
-        return new Change(null, "", "", keys, settings, false);
+        return new Change(null, "", "", keys, settings, false, false);
     }
 
     /** Returns the release's version, or empty for settings. */
@@ -35,6 +37,6 @@ public record Change(
     }
 
     Change withoutSettings() {
-        return new Change(release, source, sourceUrl, keys, "", scheduled);
+        return new Change(release, source, sourceUrl, keys, "", scheduled, skipsRejected);
     }
 }

@@ -96,9 +96,7 @@ final class RolloutSteps {
             Rollout rollout, Optional<HealthProblem> worse, boolean isWindowOpen, Duration elapsed, Duration interval) {
         for (String node : rollout.nodes()) {
             if (rollout.report(node).isEmpty() && elapsed.compareTo(RESPONSE_LIMIT) > 0) {
-                return rollout.failing(
-                        "%s does not respond; a node of release 1.0.0 needs the install script once".formatted(node),
-                        false);
+                return rollout.failing(node + " does not respond", false);
             }
         }
         if (!rollout.nodes().stream().allMatch(node -> rollout.has(node, State.PREPARED, State.UNCHANGED))) {

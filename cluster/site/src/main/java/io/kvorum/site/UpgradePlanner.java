@@ -54,7 +54,7 @@ public record UpgradePlanner(
             throw new RequestRejected(
                     400, "%s has failed on this site before; to try it again, add --retry".formatted(version));
         }
-        var change = new Change(source.find(version), server, serverUrl, List.of(), "", isScheduled);
+        var change = new Change(source.find(version), server, serverUrl, List.of(), "", isScheduled, !request.retry());
         if (nodes.isEmpty()) {
             return new Plan("", change.subject(), nodes);
         }

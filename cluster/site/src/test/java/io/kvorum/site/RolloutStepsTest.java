@@ -27,7 +27,7 @@ final class RolloutStepsTest {
     private static Rollout rollout(boolean isScheduled, List<String> baseline) {
         return Rollout.of(
                 "1",
-                new Change(new Release("v2", Map.of()), "a", "", List.of(), "", isScheduled),
+                new Change(new Release("v2", Map.of()), "a", "", List.of(), "", isScheduled, true),
                 List.of("a", "b"),
                 baseline);
     }

@@ -1,11 +1,11 @@
 package io.kvorum.cli.doctor;
 
+import io.kvorum.site.install.ShellWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -23,9 +23,6 @@ final class InstalledServices {
     private static final Pattern REDIRECTION = Pattern.compile("\\d?>.*");
     private static final Pattern COMMAND_ARGS = Pattern.compile("(?m)^command_args=(\"(?s:[^\"\\\\]++|\\\\.)*+\"|.*)");
     private static final Pattern VARIABLE = Pattern.compile("(?m)^(?:export )?(\\w+)=(.*)$");
-    private static final Pattern WORD =
-            Pattern.compile("(?:\"(?:[^\"\\\\]++|\\\\.)*+\"|'[^']*+'|\\\\.|[^\\s\"'\\\\]++)++");
-    private static final Pattern PART = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"|'([^']*+)'|\\\\(.)");
 
     private InstalledServices() {}
 
@@ -64,7 +61,7 @@ final class InstalledServices {
         ENVIRONMENT
                 .matcher(text)
                 .results()
-                .flatMap(line -> words(line.group(1)).stream())
+                .flatMap(line -> ShellWords.split(line.group(1)).stream())
                 .flatMap(word -> VARIABLE.matcher(word).results())
                 .forEach(variable -> environment.put(variable.group(1), variable.group(2)));
         Stream.concat(
@@ -77,7 +74,7 @@ final class InstalledServices {
                                 .results()
                                 .map(line -> Path.of(line.group(1).replace("%N", name))))
                 .forEach(file -> environment.putAll(variables(file)));
-        List<String> words = words(last(EXEC_START, text).replace("%%", "%")).stream()
+        List<String> words = ShellWords.split(last(EXEC_START, text).replace("%%", "%")).stream()
                 .flatMap(word -> expand(word, environment))
                 .toList();
         return new Invocation(words, environment, name, unit.toString(), null);
@@ -86,7 +83,7 @@ final class InstalledServices {
     /** As in systemd, a variable without braces is expanded only as a whole word, and is then split into words. */
     private static Stream<String> expand(String word, Map<String, String> environment) {
         if (word.matches("\\$\\w+")) {
-            return words(environment.getOrDefault(word.substring(1), "")).stream();
+            return ShellWords.split(environment.getOrDefault(word.substring(1), "")).stream();
         }
         return Stream.of(REFERENCE
                 .matcher(word)
@@ -97,36 +94,21 @@ final class InstalledServices {
     /** OpenRC evaluates the arguments twice. K3s ends them with redirections. */
     private static Invocation openRc(Path etc, Path script) {
         String name = script.getFileName().toString();
-        List<String> words =
-                words(String.join(" ", words(last(COMMAND_ARGS, text(script).replace("\\\n", " "))))).stream()
-                        .takeWhile(word -> !REDIRECTION.matcher(word).matches())
-                        .toList();
+        List<String> words = ShellWords.split(String.join(
+                        " ", ShellWords.split(last(COMMAND_ARGS, text(script).replace("\\\n", " ")))))
+                .stream()
+                .takeWhile(word -> !REDIRECTION.matcher(word).matches())
+                .toList();
         return new Invocation(
                 words, variables(etc.resolve("rancher/k3s/" + name + ".env")), name, script.toString(), null);
     }
 
     private static Map<String, String> variables(Path file) {
-        Map<String, String> variables = new TreeMap<>();
-        VARIABLE.matcher(text(file))
-                .results()
-                .forEach(variable -> variables.put(variable.group(1), String.join(" ", words(variable.group(2)))));
-        return variables;
+        return ShellWords.variables(text(file));
     }
 
     private static String last(Pattern line, String text) {
         return line.matcher(text).results().map(match -> match.group(1)).reduce("", (_, later) -> later);
-    }
-
-    /** Splits a line into words and removes their quotes. */
-    private static List<String> words(String line) {
-        return WORD.matcher(line)
-                .results()
-                .map(word -> PART.matcher(word.group())
-                        .replaceAll(part -> Matcher.quoteReplacement(
-                                part.group(1) != null
-                                        ? part.group(1).replaceAll("\\\\(.)", "$1")
-                                        : Objects.requireNonNullElse(part.group(2), part.group(3)))))
-                .toList();
     }
 
     private static List<Path> list(Path directory, String pattern) {

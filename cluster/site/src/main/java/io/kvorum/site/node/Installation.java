@@ -1,16 +1,25 @@
 package io.kvorum.site.node;
 
+import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
+import io.kvorum.model.Sha256;
 import io.kvorum.process.Command;
+import io.kvorum.site.release.Release;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A node that the install script has set up as a service, and its rollback script, {@code dist/install/rollback.sh}. Thread-safe.
+ * A node that the install script has set up as a service, and its rollback script, {@code dist/install/rollback.sh}, which lists the
+ * states of a rollback. The install script, Plans and rollouts all replace the binary through it. Thread-safe.
  *
  * @param home the unpacked release that this process runs
  * @param releasesFile has the location of the releases, and lies beside the service's environment file
@@ -18,6 +27,7 @@ import java.util.stream.Stream;
  */
 public record Installation(Path binary, Path home, Path releasesFile, Path state, Path config) {
     private static final Duration DEADLINE = Duration.ofMinutes(3);
+    private static final int MAX_HEADER_BYTES = 16 << 10;
 
     /** Returns empty if this process was started in another way. */
     public static Optional<Installation> of(Map<String, String> environment, Path config, String defaultDataDirectory) {
@@ -30,10 +40,14 @@ public record Installation(Path binary, Path home, Path releasesFile, Path state
                 || !(environment.containsKey("INVOCATION_ID") || environment.containsKey("RC_SVCNAME"))) {
             return Optional.empty();
         }
-        String service = releases.replaceFirst(".*/", "").replaceFirst("(\\.service)?\\.releases$", "");
-        Path state = Path.of(environment.getOrDefault("K3S_DATA_DIR", defaultDataDirectory), "rollback", service);
-        return Optional.of(new Installation(
-                Path.of(binary), Path.of(home), Path.of(releases), state.toAbsolutePath(), config.toAbsolutePath()));
+        Path dataDirectory = Path.of(environment.getOrDefault("K3S_DATA_DIR", defaultDataDirectory));
+        return Optional.of(of(Path.of(binary), Path.of(home), Path.of(releases), dataDirectory, config));
+    }
+
+    public static Installation of(Path binary, Path home, Path releasesFile, Path dataDirectory, Path config) {
+        String service = releasesFile.toString().replaceFirst(".*/", "").replaceFirst("(\\.service)?\\.releases$", "");
+        Path state = dataDirectory.resolve("rollback", service).toAbsolutePath();
+        return new Installation(binary, home, releasesFile, state, config.toAbsolutePath());
     }
 
     /** Returns empty if it is unknown. */
@@ -51,7 +65,7 @@ public record Installation(Path binary, Path home, Path releasesFile, Path state
     }
 
     /** Returns the reason of the last rollback, until the next change. */
-    Optional<String> returned() {
+    public Optional<String> returned() {
         Path file = state.resolve("returned");
         return Files.exists(file)
                 ? Optional.of(FileDamage.text(file)
@@ -69,7 +83,7 @@ public record Installation(Path binary, Path home, Path releasesFile, Path state
         return Path.of("/run/k3s/rollback").resolve(state.getFileName()).resolve(name);
     }
 
-    boolean isSetUp() {
+    public boolean isSetUp() {
         return Files.exists(state.resolve("rollback.sh"));
     }
 
@@ -87,16 +101,86 @@ public record Installation(Path binary, Path home, Path releasesFile, Path state
                 .runOrThrow();
     }
 
+    /** Puts a download beside the binary, and checks the service's configuration with it. */
+    public ReleaseCheck stageAndCheck(Path download, Path staged) throws IOException {
+        Files.deleteIfExists(staged);
+        try {
+            Files.createLink(staged, download);
+        } catch (IOException otherFileSystem) {
+            Files.copy(download, staged);
+        }
+        Files.setPosixFilePermissions(staged, PosixFilePermissions.fromString("rwxr-xr-x"));
+        String unit = releasesFile.toString().replaceFirst("\\.releases$", "");
+        return ReleaseCheck.run(
+                staged, Path.of(unit.endsWith(".service") ? unit : "/etc/init.d/" + state.getFileName()), "");
+    }
+
+    /**
+     * Installs a checked binary, unless it is the installed one.
+     *
+     * @param canRollBack true if the service runs, so that its next start must prove the change
+     */
+    public void replace(Path staged, boolean canRollBack) throws IOException {
+        if (canRollBack) {
+            run("begin");
+        }
+        if (!staged.equals(binary)) {
+            AtomicFile.publish(staged, binary);
+        }
+    }
+
+    /** Records the installed binary as rejected if an administrator is about to return to an older one. */
+    public void rejectIfNewerThan(Path other) throws IOException {
+        if (isSetUp()
+                && !other.equals(binary)
+                && Files.exists(binary)
+                && Release.isOlder(ReleaseCheck.versionOf(other, Map.of()), ReleaseCheck.versionOf(binary, Map.of()))) {
+            AtomicFile.write(
+                    rejectedFile(), FileDamage.text(rejectedFile()).orElse("") + idOf(binary) + "\n", "rw-------");
+        }
+    }
+
+    /** Withdraws the request of {@link #replace}, if no restart follows. */
+    public void cancelRequest() {
+        AtomicFile.delete(state.resolve("requested"));
+    }
+
+    /** Returns true if this node has been rolled back from the binary. */
+    public boolean hasRejected(Path program) throws IOException {
+        return FileDamage.text(rejectedFile()).orElse("").contains(idOf(program));
+    }
+
+    public Path rejectedFile() {
+        return state.resolve("rejected-binaries");
+    }
+
+    /** Identifies a binary as the script does: by its header, which names the hash of the whole release. */
+    private static String idOf(Path program) throws IOException {
+        try (InputStream in = Files.newInputStream(program)) {
+            byte[] start = in.readNBytes(MAX_HEADER_BYTES);
+            String last = "\nexit 1\n";
+            int end = new String(start, StandardCharsets.ISO_8859_1).indexOf(last);
+            return Sha256.hex(end < 0 ? start : Arrays.copyOf(start, end + last.length()))
+                    .substring(0, 16);
+        }
+    }
+
+    /** Returns true if the binary or the configuration differs from that of the service's last start. */
+    public boolean isEdited() {
+        return script("is-edited").run().succeeded();
+    }
+
+    /** @param rejectsBinary false if the reason may pass, so that a scheduled upgrade can install the binary again */
+    public void rollBack(String reason, boolean rejectsBinary) {
+        run("return", reason, rejectsBinary ? "reject" : "keep");
+    }
+
     void run(String... arguments) {
-        new Command(
-                        Stream.concat(
-                                        Stream.of(
-                                                "sh",
-                                                state.resolve("rollback.sh").toString()),
-                                        Stream.of(arguments))
-                                .toList(),
-                        "",
-                        DEADLINE)
-                .runOrThrow();
+        script(arguments).runOrThrow();
+    }
+
+    private Command script(String... arguments) {
+        Stream<String> script = Stream.of("sh", state.resolve("rollback.sh").toString());
+        return new Command(Stream.concat(script, Stream.of(arguments)).toList(), "", DEADLINE);
     }
 }

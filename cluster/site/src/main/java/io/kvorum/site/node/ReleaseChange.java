@@ -1,10 +1,9 @@
 package io.kvorum.site.node;
 
 import io.kvorum.files.AtomicFile;
-import io.kvorum.files.Directories;
 import io.kvorum.files.FileDamage;
 import io.kvorum.http.client.ServerClient;
-import io.kvorum.process.Command;
+import io.kvorum.site.Change;
 import io.kvorum.site.NodeReport;
 import io.kvorum.site.NodeReport.State;
 import io.kvorum.site.Rollout;
@@ -16,7 +15,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /** Replaces a node's binary. Used by one thread. */
 public final class ReleaseChange implements NodeChange {
     private static final Duration STALL_LIMIT = Duration.ofMinutes(10);
-    private static final Duration UNPACK_LIMIT = Duration.ofMinutes(20);
 
     /** A download is interrupted this often, to report its progress. */
     private static final Duration PART = Duration.ofSeconds(30);
@@ -83,7 +80,7 @@ public final class ReleaseChange implements NodeChange {
                 .isEmpty()) {
             return unpacking;
         }
-        return check(installed, files.file(checksum));
+        return check(installed, files.file(checksum), rollout.change());
     }
 
     /** Like {@link #download}, but does nothing on an agent. */
@@ -148,58 +145,22 @@ public final class ReleaseChange implements NodeChange {
         return NodeReport.of(State.PREPARING, error.isEmpty() ? text : text + "; " + error);
     }
 
-    /** The first command unpacks the release, while the old one serves. */
-    private static NodeReport check(Installation installed, Path download) throws IOException {
+    private static NodeReport check(Installation installed, Path download, Change change) throws IOException {
         if (Files.mismatch(download, installed.binary()) < 0) {
             return NodeReport.of(State.UNCHANGED, "");
         }
-        Path staged = staged(installed);
-        Files.deleteIfExists(staged);
-        try {
-            Files.createLink(staged, download);
-        } catch (IOException otherFileSystem) {
-            try {
-                Files.copy(download, staged);
-            } catch (IOException e) {
-                return NodeReport.of(State.FAILED, "cannot write %s: %s".formatted(staged, e.getMessage()));
-            }
-        }
-        Files.setPosixFilePermissions(staged, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Directories.sync(staged);
-        Command.Outcome version = run(installed, "--version");
-        if (!version.succeeded()) {
+        if ((change.scheduled() || change.skipsRejected()) && installed.hasRejected(download)) {
             return NodeReport.of(
-                    version.errors().contains("could not be unpacked") ? State.FAILED : State.REJECTED,
-                    "the release does not run: " + version.errors());
+                    State.REJECTED, "the release was rolled back before; to try it again, run k3s upgrade --retry");
         }
-        return run(installed, "check-config")
-                .output()
-                .lines()
-                .filter(line -> line.matches("(error|blocked) .*"))
-                .findFirst()
-                .map(line -> NodeReport.of(
-                        State.FAILED, "the release rejects the configuration: " + line.replaceAll(" +", " ")))
-                .orElse(NodeReport.of(State.PREPARED, ""));
-    }
-
-    private static Command.Outcome run(Installation installed, String argument) {
-        String unit = installed.releasesFile().toString().replaceFirst("\\.releases$", "");
-        return Command.of(
-                        UNPACK_LIMIT,
-                        "env",
-                        "-u",
-                        "NOTIFY_SOCKET",
-                        "-u",
-                        "KVORUM_ARGUMENTS",
-                        "nice",
-                        staged(installed).toString(),
-                        argument)
-                .withEnvironment(Map.of(
-                        "KVORUM_SERVICE_FILE",
-                        unit.endsWith(".service")
-                                ? unit
-                                : "/etc/init.d/" + installed.state().getFileName()))
-                .run();
+        try {
+            ReleaseCheck check = installed.stageAndCheck(download, staged(installed));
+            return check.objection()
+                    .map(reason -> NodeReport.of(check.hasCrashed() ? State.REJECTED : State.FAILED, reason))
+                    .orElse(NodeReport.of(State.PREPARED, ""));
+        } catch (IOException e) {
+            return NodeReport.of(State.FAILED, "cannot write %s: %s".formatted(staged(installed), e.getMessage()));
+        }
     }
 
     /** The install script deletes files with this prefix. */
@@ -215,9 +176,10 @@ public final class ReleaseChange implements NodeChange {
     public void apply(Rollout rollout) throws IOException {
         Installation installed = installation.orElseThrow();
         installed.setUp();
-        installed.run("begin");
+        // The reason of an earlier rollback must not count for this rollout.
+        AtomicFile.delete(installed.state().resolve("returned"));
         AtomicFile.write(installed.rolloutFile(), rollout.id() + "\n" + installed.home() + "\n", "rw-------");
-        AtomicFile.publish(staged(installed), installed.binary());
+        installed.replace(staged(installed), true);
         installed.run("restart");
     }
 
@@ -244,7 +206,7 @@ public final class ReleaseChange implements NodeChange {
 
     @Override
     public void revert(Rollout rollout) {
-        installation.orElseThrow().run("return", "the site's upgrade has failed");
+        installation.orElseThrow().rollBack("the site's upgrade has failed", rollout.rejected());
     }
 
     @Override

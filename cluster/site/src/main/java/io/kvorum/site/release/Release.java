@@ -50,6 +50,11 @@ public record Release(String version, Map<String, Checksums> checksums) {
                 && (!wanted.matches() || !present.matches() || Arrays.compare(numbers(wanted), numbers(present)) >= 0);
     }
 
+    /** Returns true if both versions have numbers, and those of the first are lower. */
+    public static boolean isOlder(String version, String running) {
+        return !version.equals(running) && !isNewer(version, running);
+    }
+
     private static int[] numbers(Matcher version) {
         return IntStream.rangeClosed(1, 4)
                 .map(group -> Integer.parseInt(version.group(group)))

@@ -45,6 +45,11 @@ public final class ReleaseSource {
         return version;
     }
 
+    public boolean has(String version) throws IOException {
+        return read("download/%s/sha256sum-%s.txt".formatted(checked(version), Release.ownArchitecture()))
+                .isPresent();
+    }
+
     /** Downloads the checksums, and verifies them. */
     public Release find(String version) throws IOException {
         Map<String, Release.Checksums> checksums = new TreeMap<>();

@@ -9,6 +9,13 @@ import java.util.List;
 
 /** A directory that the install script installs into, with fake system programs. Stateless. */
 final class FakeInstallHost {
+    /** The start of a fake binary whose installer only moves the download into place. */
+    static final String INSTALLER = """
+            #!/bin/sh
+            [ "$3" != --binary ] || exec mv "$4" "$INSTALL_K3S_BIN_DIR/k3s"
+            exec echo Kvorum installer
+            """;
+
     private FakeInstallHost() {}
 
     static void create(Path directory) throws IOException {
@@ -26,6 +33,7 @@ final class FakeInstallHost {
                 .with("PATH", directory.resolve("path") + ":" + System.getenv("PATH"))
                 .with("INSTALL_K3S_BIN_DIR", directory.resolve("bin").toString())
                 .with("INSTALL_K3S_SYSTEMD_DIR", directory.resolve("units").toString())
+                .with("K3S_DATA_DIR", directory.toString())
                 .with("INSTALL_K3S_SYMLINK", "skip")
                 .with("INSTALL_K3S_SKIP_START", "true");
     }

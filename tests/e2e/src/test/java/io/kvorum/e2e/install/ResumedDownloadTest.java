@@ -18,10 +18,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the install script's download over a link that fails, with a fake binary of about 3,900 bytes. */
+/** Tests the install script's download over a link that fails, with a fake binary of about 4,000 bytes. */
 final class ResumedDownloadTest {
-    private static final String BINARY =
-            IntStream.range(0, 1000).mapToObj(Integer::toString).collect(Collectors.joining(" ", "#", "\n"));
+    private static final String BINARY = IntStream.range(0, 1000)
+            .mapToObj(Integer::toString)
+            .collect(Collectors.joining(" ", FakeInstallHost.INSTALLER + "#", "\n"));
 
     @TempDir
     private Path directory;
@@ -110,9 +111,9 @@ final class ResumedDownloadTest {
     void thePartOfAnotherReleaseIsDeleted() throws IOException {
         interruptedDownload();
         server.recover(true);
-        publish("# another\n");
+        publish(FakeInstallHost.INSTALLER);
 
-        assertInstalls("# another\n");
+        assertInstalls(FakeInstallHost.INSTALLER);
     }
 
     @Test

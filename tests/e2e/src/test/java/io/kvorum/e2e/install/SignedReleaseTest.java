@@ -24,7 +24,7 @@ final class SignedReleaseTest {
               sed "s|/etc/rancher/k3s|$PWD/etc|" "$DIST/install/install.sh" >releases/install.sh
               echo "$1" >releases/channels/stable
               cd "releases/download/$1"
-              echo "echo ok ${2:-$1}" | tee k3s >"kvorum-$1-linux-amd64.tar.gz"
+              echo "${INSTALLER}echo ok ${2:-$1}" | tee k3s >"kvorum-$1-linux-amd64.tar.gz"
               sha256sum k3s kvorum-* >sha256sum-amd64.txt
             )
             sign() { "$DIST/sign" "$1" releases; }
@@ -42,6 +42,7 @@ final class SignedReleaseTest {
 
     private Shell.Outcome run(String commands) {
         return FakeInstallHost.shell(directory)
+                .with("INSTALLER", FakeInstallHost.INSTALLER)
                 .with("DIST", Lab.repository().resolve("dist").toString())
                 .with("GITHUB_URL", directory.resolve("releases").toString())
                 .run(Duration.ofMinutes(1), List.of("sh", "-ec", FUNCTIONS + commands, directory.toString()));
@@ -51,7 +52,7 @@ final class SignedReleaseTest {
     void aVersionWithTheSameKeyIsInstalled() {
         assertThat(run("publish v2; sign key; " + INSTALL).expectSuccess()).contains("verified the signature of v2");
 
-        assertThat(directory.resolve("bin/k3s")).hasContent("echo ok v2");
+        assertThat(directory.resolve("bin/k3s")).content().contains("echo ok v2");
     }
 
     @ParameterizedTest
@@ -68,7 +69,7 @@ final class SignedReleaseTest {
 
         assertThat(run(INSTALL).expectFailure()).contains("v2 has no valid signature");
 
-        assertThat(directory.resolve("bin/k3s")).hasContent("echo ok v1");
+        assertThat(directory.resolve("bin/k3s")).content().contains("echo ok v1");
         assertThat(directory.resolve("bin")).isDirectoryNotContaining("glob:**/.k3s.new*");
     }
 
@@ -86,7 +87,7 @@ final class SignedReleaseTest {
                         + INSTALL)
                 .expectSuccess();
 
-        assertThat(directory.resolve("bin/k3s")).hasContent("echo ok v2");
+        assertThat(directory.resolve("bin/k3s")).content().contains("echo ok v2");
     }
 
     @Test
@@ -107,7 +108,7 @@ final class SignedReleaseTest {
         run(commands).expectSuccess();
 
         assertThat(run(INSTALL).expectFailure()).contains("the signature of v2 is missing");
-        assertThat(directory.resolve("bin/k3s")).hasContent("echo ok v1");
+        assertThat(directory.resolve("bin/k3s")).content().contains("echo ok v1");
         assertThat(directory.resolve("bin")).isDirectoryNotContaining("glob:**/.k3s.new*");
     }
 

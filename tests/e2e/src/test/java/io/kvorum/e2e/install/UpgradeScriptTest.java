@@ -2,8 +2,8 @@ package io.kvorum.e2e.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.ImageScript;
-import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
 import io.kvorum.model.Sha256;
 import java.io.File;
@@ -21,9 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests how an upgrade Plan replaces a node's binary, with a fake node and fake releases. */
+/** Tests how an upgrade Plan replaces a node's binary, with the real installer, a fake node and fake releases. */
 final class UpgradeScriptTest {
-    private static final String WANTED = "v1.36.0+kvorum2";
+    private static final String WANTED = "v1.36.0+kvorum99000002";
 
     @TempDir
     private Path directory;
@@ -43,27 +43,28 @@ final class UpgradeScriptTest {
                 directory,
                 text -> text.replace("/host", "")
                         .replace("/proc/", directory + "/proc/")
-                        .replace("/etc/rancher/k3s", directory.toString())
                         .replace("/dev/termination-log", directory + "/said"));
         script.provide("chroot", "exec \"$@\"");
-        script.provide("uname", "echo x86_64");
-        script.provide("sync", "");
         process = new ProcessBuilder("sleep", "60").start();
         File shown = shown().toFile();
         File next = directory.resolve("proc/0").toFile();
         restarted = process.onExit().thenApply(_ -> shown.renameTo(next));
         program = directory.resolve("bin/k3s");
         release = directory.resolve("releases/download/" + WANTED);
-        ImageScript.write(release.resolve("k3s"), programOf("wanted", WANTED));
-        new Shell()
-                .run(
-                        Duration.ofMinutes(1),
-                        List.of("sh", "-c", "cd \"$0\" && sha256sum k3s >sha256sum-amd64.txt", release.toString()))
-                .expectSuccess();
+        publish(programOf("wanted", WANTED));
+    }
+
+    private void publish(String binary) throws IOException {
+        ImageScript.write(release.resolve("k3s"), binary);
+        for (String architecture : List.of("amd64", "arm64")) {
+            Files.writeString(
+                    release.resolve("sha256sum-%s.txt".formatted(architecture)),
+                    "%1$s  k3s\n%1$s  k3s-arm64\n".formatted(Sha256.hex(binary)));
+        }
     }
 
     private static String programOf(String hash, String version) {
-        return "#!/bin/sh\nhash=%s\necho 'k3s version %s (kvorum)'\n".formatted(hash, version);
+        return "#!/bin/sh\nhash=%s\necho 'ok version %s'\n".formatted(hash, version);
     }
 
     /** The process's directory in the fake /proc. */
@@ -81,10 +82,13 @@ final class UpgradeScriptTest {
         hostProcess(shown());
         Files.writeString(shown().resolve("cmdline"), "java\0io.kvorum.cli.Main\0");
         Path address = Files.writeString(directory.resolve("address"), directory.resolve("releases") + "\n");
+        Path home = directory.resolve("data/" + hash);
+        ImageScript.write(
+                home.resolve("bin/k3s"), "#!/bin/sh\nexec %s/bin/k3s \"$@\"\n".formatted(Distribution.DIRECTORY));
         Files.writeString(
                 shown().resolve("environ"),
-                "KVORUM_ARGUMENTS=server\037\0KVORUM_SELF=%s\0KVORUM_HOME=/data/%s\0KVORUM_RELEASES_FILE=%s\0"
-                        .formatted(program, hash, address));
+                "KVORUM_ARGUMENTS=server\037\0KVORUM_SELF=%s\0KVORUM_HOME=%s\0KVORUM_RELEASES_FILE=%s\0K3S_DATA_DIR=%s\0"
+                        .formatted(program, home, address, directory));
     }
 
     /** Each process has its own mount namespace, as a service with PrivateTmp=yes does. */
@@ -114,75 +118,48 @@ final class UpgradeScriptTest {
     }
 
     private Shell.Outcome upgrade() {
+        return upgrade(WANTED);
+    }
+
+    private Shell.Outcome upgrade(String version) {
         return script.run(
                 new Shell()
                         .with("SYSTEM_UPGRADE_NODE_NAME", "till")
                         .with("no_proxy", "*")
-                        .with("SYSTEM_UPGRADE_PLAN_LATEST_VERSION", WANTED.replace('+', '-')),
+                        .with("SYSTEM_UPGRADE_PLAN_LATEST_VERSION", version.replace('+', '-')),
                 "upgrade");
     }
 
     @Test
     void aNodeThatIsNewerThanThePlanKeepsItsBinary() throws IOException {
         node("newer", "v1.36.0+kvorum10");
+        Files.move(release, release.resolveSibling("v1.35.0+kvorum2"));
 
-        assertThat(upgrade().expectSuccess()).contains("is newer than " + WANTED);
+        assertThat(upgrade("v1.35.0+kvorum2").expectSuccess()).contains("is newer than v1.35.0+kvorum2");
 
         assertThat(program).content().contains("hash=newer");
         assertThat(process.isAlive()).isTrue();
     }
 
-    /** Signs the release as the given version, and gives the node the public key. */
-    private void sign(String version) throws IOException {
-        shell(directory, """
-                openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out key
-                echo '0  kvorum-%s-linux-amd64.tar.gz' >>'%s/sha256sum-amd64.txt'
-                touch releases/install.sh
-                '%s/dist/sign' key releases
-                cp releases/release-key.pem .
-                """.formatted(version, release, Lab.repository()));
-    }
-
     @Test
-    void aSignedReleaseIsInstalled() throws IOException {
+    void aCheckThatCrashesChangesNothing() throws IOException {
         node("older", "v1.36.0+kvorum1");
-        sign(WANTED);
+        publish("#!/bin/sh\n[ $1 != check-config ] || exit 134\n");
 
-        upgrade().expectSuccess();
-
-        assertThat(program).content().contains("hash=wanted");
-        assertThat(program.getParent()).isDirectoryNotContaining("glob:**/.k3s.new*");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"rm *.sig", "echo >>sha256sum-amd64.txt", ": >../../../release-key.pem"})
-    void aReleaseWithoutAValidSignatureChangesNothing(String change) throws IOException {
-        node("older", "v1.36.0+kvorum1");
-        sign(WANTED);
-        shell(release, change);
-
-        assertThat(upgrade().expectFailure()).contains("signature", "release-key.pem");
+        assertThat(upgrade().expectFailure()).contains("check-config exited with status 134");
 
         assertThat(program).content().contains("hash=older");
         assertThat(program.getParent()).isDirectoryNotContaining("glob:**/.k3s.new*");
     }
 
     @Test
-    void anOversizedSignatureIsNotDownloaded() throws IOException {
+    void aReleaseThatWasRolledBackIsNotInstalledAgain() throws IOException {
         node("older", "v1.36.0+kvorum1");
-        sign(WANTED);
-        shell(release, "head -c 1M /dev/urandom >>sha256sum-amd64.txt.sig");
+        ImageScript.write(
+                directory.resolve("rollback/address/rejected-binaries"),
+                Sha256.hex(programOf("wanted", WANTED)).substring(0, 16));
 
-        assertThat(upgrade().expectFailure()).contains("could not download the signature");
-        assertThat(program.getParent()).isDirectoryNotContaining("glob:**/.k3s.new*");
-    }
-
-    @Test
-    void aSignedReleaseIsRejectedUnderAnotherName() throws IOException {
-        node("older", "v1.36.0+kvorum1");
-        sign("v1.35.0+kvorum1");
-
-        assertThat(upgrade().expectFailure()).contains("another version than " + WANTED);
+        assertThat(upgrade().expectFailure()).contains("has failed on this node before");
     }
 
     @Test
@@ -190,7 +167,7 @@ final class UpgradeScriptTest {
         node("older", "v1.36.0+kvorum1");
         Files.writeString(release.resolve("k3s"), "#", StandardOpenOption.APPEND);
 
-        assertThat(upgrade().expectFailure()).contains("is damaged");
+        assertThat(upgrade().expectFailure()).contains("incomplete or damaged");
 
         assertThat(program).content().contains("hash=older");
         assertThat(program.getParent()).isDirectoryNotContaining("glob:**/.k3s.new*");
@@ -209,7 +186,7 @@ final class UpgradeScriptTest {
 
             upgrade().expectSuccess();
 
-            assertThat(server.offsets()).startsWith(0, 10, withRanges ? 19 : 0);
+            assertThat(server.offsets()).startsWith(0, 9, 18, withRanges ? 27 : 0);
         }
         assertThat(program).hasContent(programOf("wanted", WANTED));
     }
@@ -218,7 +195,7 @@ final class UpgradeScriptTest {
     void aDownloadThatWasCompleteIsInstalled() throws IOException {
         node("older", "v1.36.0+kvorum1");
         String wanted = programOf("wanted", WANTED);
-        Files.writeString(program.resolveSibling(".k3s.new." + Sha256.hex(wanted)), wanted);
+        ImageScript.write(directory.resolve("rollback/address/download/%s.part".formatted(Sha256.hex(wanted))), wanted);
         try (var server = new UnreliableServer(directory.resolve("releases"))) {
             Files.writeString(directory.resolve("address"), server.url());
 

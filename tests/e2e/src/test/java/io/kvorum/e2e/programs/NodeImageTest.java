@@ -98,7 +98,7 @@ final class NodeImageTest {
 
         run("docker cp server:/etc/rancher/k3s/k3s.yaml /root/");
         assertThat(run("%s --kubeconfig /root/k3s.yaml --server https://localhost:16443 get nodes -o name"
-                        .formatted(Distribution.DIRECTORY.resolve("tools/kubectl"))))
+                        .formatted(Distribution.DIRECTORY.resolve("programs/bin/kubectl"))))
                 .isEqualTo("node/server\n");
     }
 
