@@ -1,5 +1,9 @@
 package io.kvorum.server;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.Optional;
+import io.kvorum.files.DataMount;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.Identity;
@@ -23,6 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
  * often change a service without repeating every flag.
  */
 final class AdminKubeconfigFile {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminKubeconfigFile.class);
     private static final String OWNER_ALONE = "rw-------";
     private static final int SET_GROUP_ID = 02000;
 
@@ -31,6 +36,11 @@ final class AdminKubeconfigFile {
     static void write(AdminKubeconfig place, String serverCaPem, Identity admin, String url) {
         if (Files.isDirectory(place.file())) {
             throw new OperatorError("cannot write the admin kubeconfig: %s is a directory".formatted(place.file()));
+        }
+        Optional<String> unmounted = DataMount.OF_HOST.check(DataMount.directoryOf(place.file()));
+        if (unmounted.isPresent()) {
+            LOG.atWarn().addKeyValue("reason", unmounted.get()).log("the admin kubeconfig is not written in this start");
+            return;
         }
         try {
             makeDirectory(place.file());

@@ -1,5 +1,6 @@
 package io.kvorum.snapshots;
 
+import io.kvorum.files.DataMount;
 import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import io.kvorum.model.linux.DiskSpace;
 import io.kvorum.snapshot.PointInTimeContent;
@@ -217,7 +218,12 @@ public final class SnapshotService implements AutoCloseable {
     }
 
     static void requireDirectory(SnapshotSettings settings, Path directory) {
-        boolean isOwn = settings.isOwnDirectory() && directory.equals(settings.directory());
+        boolean isConfigured = directory.equals(settings.directory());
+        (isConfigured ? DataMount.OF_HOST.check(directory) : DataMount.OF_HOST.problem(directory))
+                .ifPresent(problem -> {
+                    throw new SnapshotOperationFailed("the snapshot directory " + problem);
+                });
+        boolean isOwn = settings.isOwnDirectory() && isConfigured;
         if (!isOwn && !Files.isDirectory(directory)) {
             throw new SnapshotOperationFailed(
                     "the snapshot directory %s does not exist; create it, or use the default directory"

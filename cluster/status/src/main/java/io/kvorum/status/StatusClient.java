@@ -1,5 +1,6 @@
 package io.kvorum.status;
 
+import io.kvorum.files.DataMount;
 import io.kvorum.http.client.ServerClient;
 import io.kvorum.http.client.ServerJson;
 import io.kvorum.http.client.ServerRequest;
@@ -30,6 +31,13 @@ public final class StatusClient {
             throw new OperatorError("--server must be a URL such as https://127.0.0.1:6443");
         }
         Path directory = dataDirectory.resolve("server/tls");
+        DataMount.OF_HOST
+                .problem(dataDirectory)
+                .or(() -> DataMount.OF_HOST.problem(dataDirectory.resolve("server/db")))
+                .or(() -> DataMount.OF_HOST.problem(directory))
+                .ifPresent(problem -> {
+                    throw new OperatorError("the data directory " + problem);
+                });
         if (Files.notExists(directory) && Files.isDirectory(dataDirectory.resolve("agent"))) {
             throw new OperatorError(
                     "this node is an agent: run this command on a server, or run `k3s doctor` to check this node");
@@ -106,7 +114,6 @@ public final class StatusClient {
                 "no valid response from the server at %s (%s); run `k3s doctor` to find the cause"
                         .formatted(server, failure.reason());
             case 400 -> failure.reason();
-            case 404 -> "the server at %s runs an earlier release; upgrade and restart it".formatted(server);
             default ->
                 "the server at %s responded with status %d: %s".formatted(server, failure.status(), failure.reason());
         };

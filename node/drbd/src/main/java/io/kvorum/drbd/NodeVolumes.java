@@ -1,5 +1,7 @@
 package io.kvorum.drbd;
 
+import java.nio.file.LinkOption;
+import io.kvorum.files.DataMount;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ObjectApi;
@@ -75,7 +77,7 @@ public final class NodeVolumes implements AutoCloseable {
     }
 
     public void startIfUsed() {
-        if (Files.exists(host.directory())) {
+        if (Files.exists(host.directory(), LinkOption.NOFOLLOW_LINKS)) {
             start();
         }
     }
@@ -101,8 +103,9 @@ public final class NodeVolumes implements AutoCloseable {
     }
 
     private void list() throws IOException {
-        if (!"".equals(problem)) {
-            problem = DrbdModule.prepare(host.directory());
+        Optional<String> unmounted = DataMount.OF_HOST.check(host.directory());
+        if (unmounted.isPresent() || !"".equals(problem)) {
+            problem = unmounted.isPresent() ? unmounted.get() : DrbdModule.prepare(host.directory());
             reporting.wake();
         }
         if (!"".equals(problem)) {

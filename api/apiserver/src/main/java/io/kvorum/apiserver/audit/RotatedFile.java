@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.audit;
 
+import io.kvorum.files.DataMount;
 import io.kvorum.model.task.Threads;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,6 +40,7 @@ final class RotatedFile extends OutputStream {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH-mm-ss.SSS", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
     private static final String COMPRESSED = ".gz";
+    private static final Duration DISK_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /**
      * Rotation and retention limits.
@@ -57,14 +59,21 @@ final class RotatedFile extends OutputStream {
     private final InstantSource clock;
     private @Nullable OutputStream out;
     private long size;
+    private long nextCheckNanos = System.nanoTime();
+    private DataMount.@Nullable NotMounted unmounted;
 
-    /** @throws IOException if the file cannot be written */
+    /** @throws IOException if the file cannot be written although its disk is mounted */
     RotatedFile(Path file, Bounds bounds, InstantSource clock) throws IOException {
         this.file = file.toAbsolutePath();
         this.bounds = bounds;
         this.clock = clock;
-        this.out = open();
-        tidyAside();
+        try {
+            requireDisk();
+            this.out = open();
+            tidyAside();
+        } catch (DataMount.NotMounted e) {
+            log.atError().addKeyValue("reason", e.getMessage()).log("dropping audit events until their disk is mounted");
+        }
     }
 
     private OutputStream open() throws IOException {
@@ -79,6 +88,23 @@ final class RotatedFile extends OutputStream {
         return Files.newOutputStream(file, StandardOpenOption.APPEND);
     }
 
+    /** Reads the mount table at most once in a second. Closes the file when its disk has gone, so that it is opened again. */
+    private void requireDisk() throws IOException {
+        if (System.nanoTime() - nextCheckNanos >= 0) {
+            nextCheckNanos = System.nanoTime() + DISK_CHECK_INTERVAL.toNanos();
+            unmounted = null;
+            try {
+                DataMount.OF_HOST.require(DataMount.directoryOf(file));
+            } catch (DataMount.NotMounted e) {
+                unmounted = e;
+                close();
+            }
+        }
+        if (unmounted != null) {
+            throw unmounted;
+        }
+    }
+
     @Override
     public void write(int next) throws IOException {
         write(new byte[] {(byte) next}, 0, 1);
@@ -87,6 +113,7 @@ final class RotatedFile extends OutputStream {
     /** Writes the lines to one file; rotation never splits them. */
     @Override
     public void write(byte[] lines, int offset, int length) throws IOException {
+        requireDisk();
         if (size > 0 && size + length > bounds.maxBytes()) {
             setAside();
         }

@@ -1,5 +1,6 @@
 package io.kvorum.cli.doctor;
 
+import io.kvorum.server.host.DataDisks;
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.UrlHost;
@@ -107,6 +108,7 @@ record NodeConfiguration(Invocation invocation, LocalNode node, Map<String, Stri
                 : NodeSettings.read(OptionTable.server(), List.of()).get(NodeOptions.DATA_DIR);
         boolean isServer = Files.exists(directory.resolve("server"));
         if (!isServer && !Files.exists(directory.resolve("agent"))) {
+            DataDisks.rejectUnmounted(directory);
             throw new OperatorError("found no server or agent in %s; run this as root on a node, or set --data-dir"
                     .formatted(directory));
         }
@@ -172,7 +174,9 @@ record NodeConfiguration(Invocation invocation, LocalNode node, Map<String, Stri
                 problems,
                 unsupported,
                 invocation.process() == null
-                        ? host.refusalIfCopy().orElse("")
+                        ? DataDisks.problem(settings.get(NodeOptions.DATA_DIR))
+                                .or(host::refusalIfCopy)
+                                .orElse("")
                         : host.pendingConfirmation().orElse(""));
     }
 

@@ -8,7 +8,7 @@ import io.kvorum.server.config.FirstStart;
 import io.kvorum.server.config.NodeOptions;
 import io.kvorum.server.config.ServerOptions;
 import io.kvorum.server.config.Settings;
-import io.kvorum.server.host.DataMount;
+import io.kvorum.server.host.DataDisks;
 import io.kvorum.server.host.HostWatch;
 import io.kvorum.server.host.Logging;
 import io.kvorum.server.host.SystemdNotifier;
@@ -53,8 +53,8 @@ public final class NodeProcess {
     public void run(boolean startsEarly, Function<NodeContext, Start> configure) throws InterruptedException {
         TaskRegistry tasks = TaskRegistry.install();
         Logging.start(settings.isOn(NodeOptions.DEBUG));
-        var mount = new DataMount(settings.get(NodeOptions.DATA_DIR));
-        mount.rejectUnmounted();
+        Path dataDir = settings.get(NodeOptions.DATA_DIR);
+        DataDisks.rejectUnmounted(dataDir);
         try (var signal = new StopSignal();
                 var heap = new HeapSizeController(MappedFilePages::release).start();
                 var watch = new HostWatch(settings, signal::askRestart, this::reportWait)) {
@@ -75,7 +75,7 @@ public final class NodeProcess {
                 if (started.isPresent()) {
                     try (RunningNode node = started.get()) {
                         watch.nodeHasStarted();
-                        mount.save();
+                        DataDisks.save(dataDir);
                         manager.ready();
                         if (hasStatus) {
                             hasStatus = false;
@@ -96,6 +96,7 @@ public final class NodeProcess {
         if (!hasStarted) {
             hasStarted = true;
             FirstStart.check(settings);
+            DataDisks.enableRecords();
             NodeSettings.startLogging(settings, settings.isOn(NodeOptions.DEBUG), command);
         }
         return start;

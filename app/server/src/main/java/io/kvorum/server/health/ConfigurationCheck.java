@@ -1,5 +1,7 @@
 package io.kvorum.server.health;
 
+import io.kvorum.server.config.NodeOptions;
+import io.kvorum.server.host.DataDisks;
 import io.kvorum.controlplane.ApiSettings;
 import io.kvorum.ingress.TraefikValues;
 import io.kvorum.kubelet.registry.RegistriesFile;
@@ -60,11 +62,13 @@ public final class ConfigurationCheck {
     }
 
     public List<Finding> ofServer(HostInfo host) {
+        checkDisks();
         attempt("configuration", () -> checkServer(ServerConfigReader.read(settings, host)));
         return withSettings();
     }
 
     public List<Finding> ofAgent(HostInfo host) {
+        checkDisks();
         attempt("configuration", () -> {
             AgentConfig config = AgentConfigReader.read(settings, host);
             checkNode(config.dataDir(), config.node());
@@ -82,6 +86,10 @@ public final class ConfigurationCheck {
         return openings.advice(Path.of("/")).entrySet().stream()
                 .map(firewall -> new Finding(Result.WARNING, firewall.getKey(), firewall.getValue()))
                 .toList();
+    }
+
+    private void checkDisks() {
+        attempt("disk", () -> DataDisks.rejectUnmounted(settings.get(NodeOptions.DATA_DIR)));
     }
 
     private void checkServer(ServerConfig config) {

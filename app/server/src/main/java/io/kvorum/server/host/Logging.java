@@ -1,5 +1,6 @@
 package io.kvorum.server.host;
 
+import io.kvorum.files.DataMount;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -67,6 +68,7 @@ public final class Logging {
             "ThreadId: {} already destroyed",
             "FSMCaller is stopped");
 
+    private static final String FILE = "file";
     private static final int OLDER_FILES = 4;
     private static final FileSize LARGEST_FILE = FileSize.valueOf("10MB");
 
@@ -88,8 +90,30 @@ public final class Logging {
         if (file.isEmpty() || isOnStandardError) {
             root.addAppender(standardError(context));
         }
-        file.ifPresent(path -> root.addAppender(into(path.toAbsolutePath(), context)));
+        file.ifPresent(path -> root.addAppender(whileMounted(path.toAbsolutePath(), !isOnStandardError, context)));
         setLevels(context, root, isVerbose);
+    }
+
+    /** Returns the directory of the log file, if there is one. */
+    static Optional<Path> directory() {
+        return LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root
+                        && root.getAppender(FILE) instanceof MountedLogFile file
+                ? Optional.of(file.directory())
+                : Optional.empty();
+    }
+
+    private static MountedLogFile whileMounted(Path file, boolean needsFallback, LoggerContext context) {
+        Path directory = DataMount.directoryOf(file);
+        var appender = new MountedLogFile(
+                directory,
+                () -> DataMount.OF_HOST.check(directory).isEmpty(),
+                () -> into(file, context),
+                needsFallback ? standardError(context) : null,
+                System::nanoTime);
+        appender.setName(FILE);
+        appender.setContext(context);
+        appender.start();
+        return appender;
     }
 
     private static PatternLayoutEncoder encoder(LoggerContext context) {

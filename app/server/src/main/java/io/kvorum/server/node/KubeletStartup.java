@@ -1,5 +1,7 @@
 package io.kvorum.server.node;
 
+import io.kvorum.kubelet.volume.VolumeDisks;
+import io.kvorum.files.DataMount;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.controlplane.FailoverProfile;
@@ -65,6 +67,7 @@ public final class KubeletStartup {
      * @throws OperatorError if the runtime is not available on this host
      */
     public static NodeRuntime startRuntime(Path dataDir, NodeSettings node, RuntimeNetwork network) {
+        rejectUnmountedRoot(dataDir, node);
         NodePaths paths = paths(dataDir, node);
         if (!kubeletSettings(node, paths).get(KubeletOptions.PROTECT_KERNEL_DEFAULTS)) {
             new KernelDefaults(Path.of("/proc/sys")).apply();
@@ -85,6 +88,18 @@ public final class KubeletStartup {
                     RuntimeStartup.endpoints(node.runtime())));
         } catch (ContainerdUnavailable e) {
             throw unavailable(e);
+        }
+    }
+
+    /** The standard root directory has the sockets of device plugins, even if another one is configured. */
+    private static void rejectUnmountedRoot(Path dataDir, NodeSettings node) {
+        NodePaths standard = NodePaths.under(dataDir);
+        try {
+            DataMount.OF_HOST.require(standard.kubelet());
+            DataMount.OF_HOST.require(
+                    standard.kubelet().resolve(kubeletSettings(node, standard).get(KubeletOptions.ROOT_DIR)));
+        } catch (DataMount.NotMounted e) {
+            throw new OperatorError("the kubelet's root directory " + e.getMessage(), e);
         }
     }
 
@@ -224,6 +239,9 @@ public final class KubeletStartup {
     /** Adds the checks of a node that runs pods. */
     public static void addChecks(NodeMonitor monitor, Kubelet kubelet, Path dataDir, NodeSettings node) {
         kubelet.addChecksTo(monitor);
+        monitor.measure(
+                NodeMonitor.Schedule.every(Duration.ofMinutes(1)),
+                new VolumeDisks(kubelet.config().paths(), kubelet.volumeHost().roots()));
         var host = new Prerequisites(Path.of("/"), programs(node));
         monitor.measure(NodeMonitor.Schedule.every(Duration.ofHours(6)), host::problems);
         if (RuntimeStartup.endpoints(node.runtime()).runtime().isEmpty()) {

@@ -1,5 +1,6 @@
 package io.kvorum.backups.storage;
 
+import io.kvorum.files.DataMount;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
 import io.kvorum.restic.BackupFailed;
@@ -180,7 +181,7 @@ public final class DirectoryFiles implements RepositoryFiles {
                         .formatted(root);
             }
         }
-        return "";
+        return DataMount.OF_HOST.check(root).orElse("");
     }
 
     /** A missing mount can also leave the directory in a tmpfs such as /run, or in another subvolume of the host's btrfs. */

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.server;
 
+import io.kvorum.files.DataMount;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodListBuilder;
@@ -178,9 +179,9 @@ public final class KubeletEndpoint implements Endpoint {
                 case "localVolumes" -> localVolumes(exchange, path);
                 default -> text(exchange, 404, "404 page not found");
             }
-        } catch (CriException failure) {
+        } catch (CriException | DataMount.NotMounted failure) {
             if (!exchange.isCommitted()) {
-                text(exchange, 500, failure.getMessage());
+                text(exchange, 500, String.valueOf(failure.getMessage()));
             }
         } catch (IllegalArgumentException malformed) {
             if (exchange.isCommitted()) {

@@ -84,6 +84,7 @@ final class ClaimedVolumes {
         Path place = placeOf(volume);
         ReplicatedMounts.await(place, REPLICATED_TIMEOUT);
         if (isMadeBefore(volume)) {
+            HostPaths.requireDisk(place);
             requireDirectory(volume, place);
         }
         boolean found = Files.exists(place);

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.volume;
 
+import io.kvorum.files.DataMount;
 import io.fabric8.kubernetes.api.model.HostPathVolumeSource;
 import io.kvorum.kubelet.desired.SetupFailed;
 import java.io.IOException;
@@ -22,6 +23,9 @@ final class HostPaths {
     static Path of(HostPathVolumeSource source) throws IOException {
         Path path = createIfWanted(source);
         String type = Optional.ofNullable(source.getType()).orElse("");
+        if (type.equals("DirectoryOrCreate")) {
+            requireDisk(path); // The helper pods of local-path volumes write to such a directory.
+        }
         switch (type) {
             case "" -> {}
             case "Directory", "DirectoryOrCreate" -> require(path, DIRECTORY_BITS, "directory");
@@ -40,6 +44,7 @@ final class HostPaths {
         if (Files.exists(path)) {
             return path;
         }
+        requireDisk(type.equals("FileOrCreate") ? DataMount.directoryOf(path) : path);
         if (type.isEmpty() || type.equals("DirectoryOrCreate")) {
             Files.createDirectories(path);
         } else if (type.equals("FileOrCreate")) {
@@ -50,6 +55,13 @@ final class HostPaths {
             }
         }
         return path;
+    }
+
+    /** @throws SetupFailed if the directory's disk is not mounted */
+    static void requireDisk(Path directory) {
+        DataMount.OF_HOST.problem(directory).ifPresent(problem -> {
+            throw new SetupFailed("FailedMount", problem);
+        });
     }
 
     static boolean isBlockDevice(Path path) throws IOException {

@@ -1,5 +1,7 @@
 package io.kvorum.kubelet.volume;
 
+import java.util.List;
+import io.kvorum.files.DataMount;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.volume.LocalPathConfig;
@@ -29,7 +31,7 @@ public record LocalPathRoots(Path standard, Supplier<Optional<ConfigMap>> config
      * removed from the ConfigMap.
      *
      * @throws IllegalArgumentException if the directory is not allowed
-     * @throws IOException if the ConfigMap cannot be read
+     * @throws IOException if the ConfigMap cannot be read, or the path's disk is not mounted
      */
     public void require(LocalPathDirectory directory, boolean isNew) throws IOException {
         Path root = directory.root();
@@ -41,6 +43,7 @@ public record LocalPathRoots(Path standard, Supplier<Optional<ConfigMap>> config
             throw new IllegalArgumentException(
                     "%s is not a storage path; add it to the ConfigMap %s".formatted(root, LocalPathConfig.KEY));
         }
+        DataMount.OF_HOST.require(root);
     }
 
     /** Finds the storage path of a volume's directory, and rejects symbolic links below that path. */
@@ -72,17 +75,22 @@ public record LocalPathRoots(Path standard, Supplier<Optional<ConfigMap>> config
             throw new IOException(
                     "%s is not in a storage path; add that to the ConfigMap %s".formatted(path, LocalPathConfig.KEY));
         }
+        DataMount.OF_HOST.require(root);
         LocalPathDirectory directory = LocalPathDirectory.below(root.toString(), path.toString());
         new LocalPathDirectory(root, path.resolve("content")).requireNoLinks();
         return directory;
     }
 
     private boolean isConfigured(Path root) throws IOException {
+        return configured().contains(root);
+    }
+
+    List<Path> configured() throws IOException {
         try {
             return config.get().stream()
                     .flatMap(found -> LocalPathConfig.paths(found).stream())
                     .map(Path::of)
-                    .anyMatch(root::equals);
+                    .toList();
         } catch (KubernetesClientException | IllegalStateException e) {
             throw new IOException("failed to read the storage paths: " + e.getMessage(), e);
         }

@@ -124,7 +124,7 @@ class DoctorTest {
         inject(
                 "h2",
                 "mount -t tmpfs -o size=32m small %1$s && touch %1$s/recent-h2-$(date +%%s)".formatted(SNAPSHOTS),
-                "umount " + SNAPSHOTS);
+                "umount %1$s && { grep -lrx %1$s /etc/rancher/node | xargs -r rm; }".formatted(SNAPSHOTS));
         inject(
                 "h3",
                 "sed 's/^MemAvailable:.*/MemAvailable: 204800 kB/' /proc/meminfo > /run/meminfo && mount --bind /run/meminfo /proc/meminfo",
@@ -238,7 +238,7 @@ class DoctorTest {
 
     @Test
     @Order(12)
-    void checksThatNeedAServerAreSkippedWhenAllAreDown() {
+    void checksThatNeedAServerFailWhenAllAreDown() {
         List.of("h2", "h3", "h4").forEach(LAB::powerOff);
         CLUSTER.kill("h1", "KILL");
         Await.until("the end of the server", LIMIT, () -> !CLUSTER.isRunning("h1"));
@@ -247,8 +247,8 @@ class DoctorTest {
         assertThat(outcome.exitCode()).as(outcome.toString()).isEqualTo(3);
         assertThat(outcome.out())
                 .contains("--cluster-cidr must be", "k3s is not running on h1", LAB.address("h2") + " does not respond")
-                .containsPattern("skipped +webhooks")
-                .containsPattern("skipped +members")
+                .containsPattern("failed +webhooks")
+                .containsPattern("failed +members")
                 .doesNotContainPattern("(?m)^ok +(nodes|ports|workloads) ");
     }
 

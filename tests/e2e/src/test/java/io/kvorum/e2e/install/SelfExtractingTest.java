@@ -107,6 +107,38 @@ final class SelfExtractingTest {
     }
 
     @Test
+    void aDanglingLinkIsNamedWithItsTarget() throws IOException {
+        Path disk = Files.createDirectory(directory.resolve("ssd"));
+        Path link = Files.createSymbolicLink(directory.resolve("k3s"), disk.resolve("k3s"));
+
+        assertThat(attempt(directory + "/program", "status").err())
+                .contains("behind the link %s to %s/k3s".formatted(link, disk), "does not exist in " + disk + ".");
+        Files.createDirectory(disk.resolve("k3s"));
+        unpack();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "echo \"LABEL=ssd $1 ext4 nofail\" >fstab",
+                "mkdir -p systemd/system; echo \"Where=$1\" >systemd/system/ssd.mount",
+                "mkdir -p rancher/node; printf 'crc32c 0\\n%s\\n%s' $K3S_DATA_DIR $1 >rancher/node/data-mount"
+            })
+    void nothingIsUnpackedBelowAnEmptyMountPoint(String declaration) throws IOException {
+        assumeTrue(attempt("unshare", "--mount", "true").exitCode() == 0, "this user cannot mount");
+        Path disk = Files.createDirectory(directory.resolve("ssd"));
+        Files.createSymbolicLink(directory.resolve("k3s"), disk);
+        String script = "mount -t tmpfs etc /etc; cd /etc; " + declaration + "; ! $0; mount -t tmpfs ssd $1; exec $0";
+
+        Shell.Outcome outcome =
+                attempt("unshare", "--mount", "sh", "-ec", script, directory + "/program", disk.toString());
+
+        assertThat(outcome.err()).contains("behind the link", "not mounted at " + disk + ".");
+        assertThat(outcome.out()).isEqualTo("works\n");
+        assertThat(disk).isEmptyDirectory();
+    }
+
+    @Test
     void unpackingIsAnnouncedOnceOnATerminal() {
         String[] atTerminal = {"script", "-qec", directory.resolve("program").toString(), "/dev/null"};
         assertThat(run(atTerminal)).contains("unpacking into").endsWith("works\r\n");

@@ -75,6 +75,20 @@ class StartFailureTest {
     }
 
     @Test
+    void aLinkToADiskThatWasNeverMountedIsNamedByEachCommand() {
+        run("""
+                mkdir /var/lib/ssd && ln -s /var/lib/ssd/k3s /var/lib/linked
+                echo 'LABEL=ssd /var/lib/ssd ext4 nofail' >>/etc/fstab
+                """).expectSuccess();
+
+        for (String command : List.of("server", "status", "doctor")) {
+            assertThat(onlyLine(run("exec %s " + command + " --data-dir /var/lib/linked")))
+                    .contains("link /var/lib/linked to /var/lib/ssd/k3s", "not mounted at /var/lib/ssd.");
+        }
+        run("rmdir /var/lib/ssd").expectSuccess();
+    }
+
+    @Test
     void anAddressOfAnotherHostIsReported() {
         assertThat(onlyLine(run("exec %s server --data-dir /tmp/address --disable-agent --node-ip 192.0.2.1")))
                 .contains("192.0.2.1");
