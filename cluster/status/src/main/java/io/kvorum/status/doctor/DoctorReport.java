@@ -80,7 +80,9 @@ public record DoctorReport(Instant time, String node, String role, String config
             lines.add(INDENT + "  " + finding.command());
         }
         check.notes().forEach(note -> lines.add(row("note", check, note)));
-        check.skipped().forEach(reason -> lines.add(row("skipped", check, reason)));
+        boolean hasNoServer =
+                check.status() == CheckResult.Status.FAILED && check.findings().isEmpty();
+        check.skipped().forEach(reason -> lines.add(row(hasNoServer ? "failed" : "skipped", check, reason)));
     }
 
     private static String row(String status, CheckResult check, String text) {

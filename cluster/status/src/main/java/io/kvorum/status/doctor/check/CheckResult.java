@@ -41,6 +41,13 @@ public record CheckResult(
         return new CheckResult(check, status, "%s (not checked: %s)".formatted(summary, names), findings, skipped);
     }
 
+    /** A check that no server has answered has failed. The checks of the service and the ports have the finding. */
+    CheckResult failedIfSkipped() {
+        return status == Status.SKIPPED
+                ? new CheckResult(check, Status.FAILED, summary, findings, skipped, notes)
+                : this;
+    }
+
     CheckResult with(List<Finding> more) {
         return more.isEmpty()
                 ? this

@@ -57,7 +57,10 @@ public final class Checks {
         } else {
             results.addAll(checks.ofServer(server, addresses));
         }
-        return checks.problems.addTo(results);
+        boolean hasNoServer = ServiceCheck.isUnanswered(facts.nodeList());
+        return checks.problems.addTo(results).stream()
+                .map(result -> hasNoServer ? result.failedIfSkipped() : result)
+                .toList();
     }
 
     private List<CheckResult> ofAnyNode() {

@@ -1,5 +1,6 @@
 package io.kvorum.status.doctor.check;
 
+import java.util.concurrent.TimeoutException;
 import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.HostFacts;
@@ -31,7 +32,7 @@ final class ServiceCheck {
             result.add(new Finding(
                     Finding.Severity.ERROR,
                     "on %s, %s".formatted(self, service.obstacle()),
-                    "See docs/operating/install.md#disk-images.",
+                    "See docs/operating/install.md#disk-images for a copied disk, and docs/reference/data-directory.md#separate-disks for a missing one.",
                     self,
                     endOfLog(service)));
         }
@@ -95,7 +96,15 @@ final class ServiceCheck {
             return List.of(new Finding(
                     Finding.Severity.ERROR,
                     "%s rejects its server: %s".formatted(self, nodeList.reason()),
-                    "A load balancer must pass TLS through. Without one, the server has started another cluster, or the CAs were replaced.",
+                    "A load balancer must pass TLS through. Without one, the server has started another cluster, or the CAs were replaced. To join that cluster, give this agent the full token from its server/token.",
+                    self,
+                    log));
+        }
+        if (isUnanswered(nodeList)) {
+            return List.of(new Finding(
+                    Finding.Severity.ERROR,
+                    "%s cannot use any server: %s".formatted(self, nodeList.reason()),
+                    "Start the servers, and check the network. If they run, the end of this agent's log has the reason.",
                     self,
                     log));
         }
@@ -107,6 +116,12 @@ final class ServiceCheck {
                         self,
                         log))
                 : List.of();
+    }
+
+    /** Returns true if the request was attempted, and no server has fulfilled it. */
+    static boolean isUnanswered(Fact<?> request) {
+        return request.cause(ServerRequestFailed.class).isPresent()
+                || request.cause(TimeoutException.class).isPresent();
     }
 
     /** Omits the lines of systemd, which lists the process of each running pod at every start and stop. */

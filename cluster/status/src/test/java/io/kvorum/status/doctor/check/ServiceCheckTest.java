@@ -7,7 +7,6 @@ import io.kvorum.pki.Pem;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.HostPlan;
 import io.kvorum.status.doctor.facts.LocalNode;
-import java.net.ConnectException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.cert.CertPathBuilderException;
@@ -72,8 +71,8 @@ class ServiceCheckTest {
     }
 
     @Test
-    void anUnreachableServerIsLeftToTheNetworkChecks() {
-        assertThat(problemsAfter(new ConnectException("no response from 10.0.0.2:401")))
-                .isEmpty();
+    void aServerThatClosesTheConnectionIsAnError() {
+        assertThat(problemsAfter(new ServerRequestFailed(0, "no response from 10.0.0.2:401: ", "Broken pipe")))
+                .containsExactly("a cannot use any server: no response from 10.0.0.2:401: Broken pipe");
     }
 }
