@@ -1,10 +1,7 @@
 package io.kvorum.server;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.Optional;
-import io.kvorum.files.DataMount;
 import io.kvorum.files.AtomicFile;
+import io.kvorum.files.DataMount;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.Pem;
@@ -19,7 +16,10 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.Base64;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -39,7 +39,9 @@ final class AdminKubeconfigFile {
         }
         Optional<String> unmounted = DataMount.OF_HOST.check(DataMount.directoryOf(place.file()));
         if (unmounted.isPresent()) {
-            LOG.atWarn().addKeyValue("reason", unmounted.get()).log("the admin kubeconfig is not written in this start");
+            LOG.atWarn()
+                    .addKeyValue("reason", unmounted.get())
+                    .log("the admin kubeconfig is not written in this start");
             return;
         }
         try {

@@ -11,9 +11,12 @@ import io.kvorum.http.BindFailed;
 import io.kvorum.http.client.ServerClient;
 import io.kvorum.kubelet.Kubelet;
 import io.kvorum.kubelet.NodeRuntime;
+import io.kvorum.kubelet.PreviousPods;
+import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.containerd.RuntimeNetwork;
 import io.kvorum.membership.ServerListWatcher;
 import io.kvorum.membership.node.ClusterSettings;
+import io.kvorum.membership.node.ForeignServer;
 import io.kvorum.membership.node.JoinRejected;
 import io.kvorum.membership.node.JoiningNode;
 import io.kvorum.membership.node.NodeBootstrap;
@@ -24,7 +27,7 @@ import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.TaskRegistry;
-import io.kvorum.network.proxy.ServiceRuleRepair;
+import io.kvorum.nodestate.history.NodeHistory;
 import io.kvorum.pki.ClusterCaTrustManager;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ReloadableKeyManager;
@@ -36,6 +39,7 @@ import io.kvorum.server.health.BootCheck;
 import io.kvorum.server.health.CrashCheck;
 import io.kvorum.server.health.NodeChecks;
 import io.kvorum.server.health.ProblemPublisher;
+import io.kvorum.server.host.DataDisks;
 import io.kvorum.server.host.HostRecord;
 import io.kvorum.server.host.NodeInstance;
 import io.kvorum.server.host.ServerPorts;
@@ -77,6 +81,7 @@ public final class Agent implements RunningNode {
     private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
     private static final Duration CHECK_DEADLINE = Duration.ofSeconds(1);
     private static final Duration RUNNING_LIMIT = Duration.ofMinutes(2);
+    private static final Duration FOREIGN_SERVER_INTERVAL = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     /** Replaced when the cluster's IP families become known. */
@@ -124,20 +129,25 @@ public final class Agent implements RunningNode {
 
     private void startParts(NodeContext context) throws InterruptedException {
         parts.started("data directory lock", DataDirectoryLock.take(config.dataDir()));
+        AgentConfig configured = config;
         Optional<ClusterSettings> last = NodeBootstrap.lastSettings(config.joiningNode());
         last.ifPresent(known -> config = config.forCluster(known.clusterCidrs()));
         if (last.isEmpty()) {
             ServerPorts.rejectForeign(config.node().address());
         }
-        JoiningNode node = config.joiningNode();
         var host = new HostRecord(config.dataDir(), config.node().address());
-        host.rejectKnownCopy(node.name());
+        host.rejectKnownCopy(config.node().name());
         RuntimeNetwork lastNetwork = last.map(RuntimeStartup::network).orElse(RuntimeNetwork.DEFAULT);
         NodeRuntime begun = parts.started(
                 "container runtime", KubeletStartup.startRuntime(config.dataDir(), config.node(), lastNetwork));
-        ServiceRuleRepair.run(ControlPlaneAddresses.of(config));
         ServerToken token = token();
-        List<X509Certificate> authorities = new ServerCaDiscovery(node, token, asked).find();
+        var discovery =
+                new ServerCaDiscovery(config.joiningNode(), NodeHistory.ofAgent(config.dataDir()), token, asked);
+        List<X509Certificate> authorities = discovery.find(() -> {
+            config = configured;
+            PreviousPods.remove(begun, NodePaths.under(config.dataDir()));
+        });
+        JoiningNode node = config.joiningNode();
         logProgress("retrieved the cluster CA");
 
         @Nullable LoadBalancer balancer = config.isBalanced() ? balancer(node, authorities) : null;
@@ -182,6 +192,7 @@ public final class Agent implements RunningNode {
         var supervisor =
                 new ServerClient(servers, Trust.forServers(credentials.serverAuthorities(), credentials.kubelet()));
         NodeMonitor monitor = reportProblems(agent, clients.node(), supervisor);
+        watchForeignServer(monitor, supervisor, authorities, context);
         followServers(
                 clients.proxy(),
                 balancer,
@@ -217,6 +228,7 @@ public final class Agent implements RunningNode {
 
     private NodeMonitor reportProblems(Kubelet kubelet, KubernetesClient client, ServerClient servers) {
         NodeMonitor monitor = parts.started("node checks", NodeChecks.ofHost(config.dataDir(), config.node()));
+        DataDisks.addTo(monitor, List.of());
         boot.follow(kubelet::hasStartingPods);
         boot.addTo(monitor);
         monitor.watch(parts.started("crash check", CrashCheck.ofNode(config.dataDir()))::problems);
@@ -230,6 +242,16 @@ public final class Agent implements RunningNode {
                                 new ObjectApi(client)))
                 .start();
         return monitor;
+    }
+
+    /** Only logs, because an agent without a server cannot publish a problem. */
+    private void watchForeignServer(
+            NodeMonitor monitor, ServerClient servers, List<X509Certificate> authorities, NodeContext context) {
+        var foreign = new ForeignServer(config.joiningNode(), token());
+        monitor.measure(NodeMonitor.Schedule.every(FOREIGN_SERVER_INTERVAL), () -> {
+            foreign.check(servers, authorities, context.restart());
+            return List.of();
+        });
     }
 
     private void followServers(

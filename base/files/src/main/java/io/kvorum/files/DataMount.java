@@ -134,8 +134,9 @@ public final class DataMount {
                                 .formatted(unmounted, declared.point(), declared.file())))
                 .or(() -> location.link()
                         .filter(HostMounts.Link::isDangling)
-                        .map(link -> "%s has no file system: the link's target does not exist in %s. Mount its disk, or create the target"
-                                .formatted(subject, existingParent(link.target()))));
+                        .map(link ->
+                                "%s has no file system: the link's target does not exist in %s. Mount its disk, or create the target"
+                                        .formatted(subject, existingParent(link.target()))));
     }
 
     private boolean hasMoved(Entry entry, HostMounts mounts) {

@@ -107,17 +107,18 @@ final class HostMounts {
         Path real = follow(path, links, MAX_LINKS);
         return new Location(
                 real,
-                links.stream().filter(Link::isDangling).findFirst().or(() -> links.stream()
-                        .findFirst()));
+                links.stream()
+                        .filter(Link::isDangling)
+                        .findFirst()
+                        .or(() -> links.stream().findFirst()));
     }
 
     private Path follow(Path path, List<Link> links, int depth) {
         Path real = ROOT;
         for (Path name : path) {
             Path next = real.resolve(name).normalize();
-            Optional<Path> target = depth == 0 || links.size() >= MAX_LINKS || isRemote(next)
-                    ? Optional.empty()
-                    : linkTarget(next);
+            Optional<Path> target =
+                    depth == 0 || links.size() >= MAX_LINKS || isRemote(next) ? Optional.empty() : linkTarget(next);
             real = next;
             if (target.isPresent()) {
                 int index = links.size();

@@ -1,7 +1,7 @@
 package io.kvorum.snapshots;
 
-import io.kvorum.files.DataMount;
 import io.kvorum.apimachinery.type.BuiltInCatalogue;
+import io.kvorum.files.DataMount;
 import io.kvorum.model.linux.DiskSpace;
 import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.catalogue.Retention;

@@ -1,12 +1,11 @@
 package io.kvorum.drbd;
 
-import java.nio.file.LinkOption;
-import io.kvorum.files.DataMount;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.volume.VolumeAnnotations;
+import io.kvorum.files.DataMount;
 import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.process.CommandFailed;
@@ -17,6 +16,7 @@ import io.kvorum.replication.ReplicationJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -72,7 +72,9 @@ final class RotatedFile extends OutputStream {
             this.out = open();
             tidyAside();
         } catch (DataMount.NotMounted e) {
-            log.atError().addKeyValue("reason", e.getMessage()).log("dropping audit events until their disk is mounted");
+            log.atError()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("dropping audit events until their disk is mounted");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.kvorum.cli.doctor;
 
-import io.kvorum.server.host.DataDisks;
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.UrlHost;
@@ -16,6 +15,7 @@ import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfigReader;
 import io.kvorum.server.config.Settings;
 import io.kvorum.server.health.DoctorSettings;
+import io.kvorum.server.host.DataDisks;
 import io.kvorum.server.host.HostRecord;
 import io.kvorum.server.host.LocalHost;
 import io.kvorum.status.doctor.bundle.LogTail;

@@ -1,7 +1,5 @@
 package io.kvorum.server.health;
 
-import io.kvorum.server.config.NodeOptions;
-import io.kvorum.server.host.DataDisks;
 import io.kvorum.controlplane.ApiSettings;
 import io.kvorum.ingress.TraefikValues;
 import io.kvorum.kubelet.registry.RegistriesFile;
@@ -14,11 +12,13 @@ import io.kvorum.server.config.AgentConfigReader;
 import io.kvorum.server.config.ConfigurationProblems;
 import io.kvorum.server.config.FirstStart;
 import io.kvorum.server.config.HostInfo;
+import io.kvorum.server.config.NodeOptions;
 import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfigReader;
 import io.kvorum.server.config.Settings;
 import io.kvorum.server.config.catalogue.IgnoredSetting;
 import io.kvorum.server.config.catalogue.Impact;
+import io.kvorum.server.host.DataDisks;
 import io.kvorum.server.node.FirewallOpenings;
 import io.kvorum.server.node.KubeletStartup;
 import io.kvorum.server.node.Prerequisites;

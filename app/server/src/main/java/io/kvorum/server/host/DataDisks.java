@@ -1,11 +1,11 @@
 package io.kvorum.server.host;
 
-import io.kvorum.nodestate.NodeFile;
 import io.kvorum.files.DataMount;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.server.config.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Path;

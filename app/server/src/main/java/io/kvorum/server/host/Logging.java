@@ -1,6 +1,5 @@
 package io.kvorum.server.host;
 
-import io.kvorum.files.DataMount;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -11,6 +10,7 @@ import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
+import io.kvorum.files.DataMount;
 import io.kvorum.model.OperatorError;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,9 @@
 package io.kvorum.server.node;
 
-import io.kvorum.kubelet.volume.VolumeDisks;
-import io.kvorum.files.DataMount;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.controlplane.FailoverProfile;
+import io.kvorum.files.DataMount;
 import io.kvorum.kubelet.Kubelet;
 import io.kvorum.kubelet.NodeRuntime;
 import io.kvorum.kubelet.config.KubeletConfig;
@@ -19,6 +18,7 @@ import io.kvorum.kubelet.containerd.PodNetwork;
 import io.kvorum.kubelet.containerd.RuntimeNetwork;
 import io.kvorum.kubelet.linux.KernelDefaults;
 import io.kvorum.kubelet.registry.RegistryHosts;
+import io.kvorum.kubelet.volume.VolumeDisks;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Version;
 import io.kvorum.model.health.NodeMonitor;

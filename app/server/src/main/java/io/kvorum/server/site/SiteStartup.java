@@ -75,9 +75,7 @@ public final class SiteStartup {
         List<Route> routes = new ArrayList<>(
                 new SiteSettingsRoutes(config, rules, record, new SettingsCipher(store, password), status).routes());
         routes.add(rollouts.files().route());
-        if (config.site().expectedServers() > 0) {
-            routes.add(new TokenProof(password, certificates::serverCaPem).route());
-        }
+        routes.add(new TokenProof(password, certificates::serverCaPem).route());
         String url = "https://%s:%d"
                 .formatted(
                         UrlHost.of(config.node().address()), config.listener().port());

@@ -1,7 +1,7 @@
 package io.kvorum.backups.storage;
 
-import io.kvorum.files.DataMount;
 import io.kvorum.files.AtomicFile;
+import io.kvorum.files.DataMount;
 import io.kvorum.files.Directories;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.DiskCalls;

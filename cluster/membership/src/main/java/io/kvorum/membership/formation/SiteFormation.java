@@ -119,7 +119,7 @@ public final class SiteFormation {
                         new ServerToken(hash, "server", config.token().password()));
             }
         } catch (ServerRequestFailed e) {
-            obstacle = e.isRejection() ? "it does not have bootstrap-expect and a strong token" : "it does not respond";
+            obstacle = e.isRejection() ? "it has not proved that it has the token" : "it does not respond";
         }
         report("the cluster at %s to accept it: %s".formatted(config.site(), obstacle));
         return Optional.empty();

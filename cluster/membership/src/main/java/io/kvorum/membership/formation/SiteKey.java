@@ -42,7 +42,7 @@ public final class SiteKey {
         return sign("ca " + caHash);
     }
 
-    boolean proves(String caHash, String proof) {
+    public boolean proves(String caHash, String proof) {
         return verifies("ca " + caHash, proof);
     }
 

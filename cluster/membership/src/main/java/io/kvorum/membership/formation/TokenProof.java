@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Proves to a new host that this cluster has the token, before that host sends it. Thread-safe. */
+/** Proves to a new host, or to an agent of another cluster, that this cluster has the token, before that host sends it. Thread-safe. */
 public final class TokenProof {
     private final Supplier<String> password;
     private final Supplier<String> caPem;
@@ -31,8 +31,7 @@ public final class TokenProof {
     private synchronized SiteKey key() {
         String current = password.get();
         if (!SiteKey.isStrong(current)) {
-            throw new RequestRejected(
-                    409, "the cluster's token is too weak for bootstrap-expect; run k3s token rotate");
+            throw new RequestRejected(409, "the cluster's token is too weak to be proved; run k3s token rotate");
         }
         if (key == null || !current.equals(keyPassword)) {
             key = new SiteKey(current);

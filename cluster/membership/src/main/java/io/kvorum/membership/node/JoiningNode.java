@@ -1,5 +1,7 @@
 package io.kvorum.membership.node;
 
+import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.NodeRecord;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,19 +20,19 @@ public record JoiningNode(String name, List<String> addresses, URI server, Path 
     }
 
     Path serverCa() {
-        return directory.resolve("server-ca.crt");
+        return NodeFile.AGENT_SERVER_CA.inAgent(directory);
     }
 
     Path clientCa() {
-        return directory.resolve("client-ca.crt");
+        return NodeFile.AGENT_CLIENT_CA.inAgent(directory);
     }
 
-    Path settings() {
-        return directory.resolve("etc/k3s-cluster-settings.json");
+    NodeRecord record(NodeFile row) {
+        return new NodeRecord(row, row.inAgent(directory));
     }
 
     /** Returns the file that lists the last known servers, as in K3s. */
     public Path serverList() {
-        return directory.resolve("etc/k3s-agent-load-balancer.json");
+        return NodeFile.SERVER_LIST.inAgent(directory);
     }
 }

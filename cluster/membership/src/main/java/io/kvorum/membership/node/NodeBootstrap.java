@@ -5,7 +5,7 @@ import io.kvorum.http.client.ServerRequest;
 import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.membership.ClusterRelease;
 import io.kvorum.model.Bytes;
-import io.kvorum.pki.BackedUpFile;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.CertificateRequest;
 import io.kvorum.pki.Identity;
@@ -17,7 +17,6 @@ import io.kvorum.pki.revocation.NodeBinding;
 import io.kvorum.supervisor.ExpiredCertificate;
 import io.kvorum.supervisor.NodeIdentities;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -159,11 +158,11 @@ public final class NodeBootstrap {
     private List<X509Certificate> clientAuthorities(ServerClient client) throws InterruptedException {
         Path file = node.clientCa();
         List<X509Certificate> present = CertificateFile.read(file);
-        boolean isOfThisCluster = !present.isEmpty()
+        boolean hasSignedKubelet = !present.isEmpty()
                 && new NodeCertificateFiles(node.directory(), kubelet().file())
                         .stored(present.getFirst(), kubelet().commonName(), List.of())
                         .isPresent();
-        if (isOfThisCluster) {
+        if (hasSignedKubelet) {
             return present;
         }
         String pem = new JoinRetry(closing).until("the client CA", () -> page(withToken(client), "client-ca.crt"));
@@ -287,7 +286,7 @@ public final class NodeBootstrap {
             return page(withToken(client), "config");
         });
         ClusterSettings settings = ClusterSettings.parse(document);
-        settingsFile(node).write(document);
+        node.record(NodeFile.CLUSTER_SETTINGS).write(document);
         return settings;
     }
 
@@ -295,7 +294,7 @@ public final class NodeBootstrap {
         try {
             String document = page(client, "config");
             ClusterSettings settings = ClusterSettings.parse(document);
-            cache(document);
+            node.record(NodeFile.CLUSTER_SETTINGS).write(document);
             return settings;
         } catch (IOException | IllegalArgumentException notNow) {
             LOG.atWarn()
@@ -305,23 +304,10 @@ public final class NodeBootstrap {
         }
     }
 
-    /** A full disk must not prevent a start. */
-    private void cache(String document) {
-        try {
-            settingsFile(node).write(document);
-        } catch (UncheckedIOException e) {
-            LOG.atWarn().addKeyValue("file", node.settings()).setCause(e).log("failed to save the cluster settings");
-        }
-    }
-
-    private static BackedUpFile settingsFile(JoiningNode node) {
-        return new BackedUpFile(node.settings(), "rw-------");
-    }
-
     /** The cached settings; empty on a node that has never joined. */
     public static Optional<ClusterSettings> lastSettings(JoiningNode node) {
         try {
-            return settingsFile(node).read().map(ClusterSettings::parse);
+            return node.record(NodeFile.CLUSTER_SETTINGS).read().map(ClusterSettings::parse);
         } catch (IllegalArgumentException damaged) {
             return Optional.empty();
         }
@@ -379,7 +365,7 @@ public final class NodeBootstrap {
                             .header(NodeIdentities.PASSWORD_HEADER, NodePassword.ensure(node.passwordFile())));
             return true;
         } catch (ServerRequestFailed failure) {
-            return failure.isPermanent(); // A server of an earlier release lacks the route.
+            return failure.isPermanent();
         }
     }
 
@@ -399,9 +385,6 @@ public final class NodeBootstrap {
             return 0;
         }
         Identity fresh = renewed(client, leaf);
-        if (!isDue && !isBound(fresh)) {
-            return 0; // the server runs an earlier release
-        }
         new NodeCertificateFiles(node.directory(), leaf.file()).write(fresh);
         shown.replace(fresh);
         LOG.atInfo()

@@ -5,6 +5,8 @@ import io.kvorum.http.Exchange;
 import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;
 import io.kvorum.http.Tls;
+import io.kvorum.http.client.ServerJson;
+import io.kvorum.membership.formation.SiteKey;
 import io.kvorum.pki.CertificateAuthority;
 import io.kvorum.pki.CertificateRequest;
 import io.kvorum.pki.LeafProfile;
@@ -12,6 +14,7 @@ import io.kvorum.pki.Pem;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.Trust;
+import io.kvorum.pki.revocation.NodeBinding;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,13 +47,17 @@ final class FakeSupervisor implements AutoCloseable {
     private volatile String password = "secret";
 
     FakeSupervisor(Path directory, InstantSource clock) {
+        this(directory, clock, 0);
+    }
+
+    FakeSupervisor(Path directory, InstantSource clock, int port) {
         serverCa = CertificateAuthority.openOrCreate(directory, "server-ca", "k3s-server-ca", clock);
         clientCa = CertificateAuthority.openOrCreate(directory, "client-ca", "k3s-client-ca", clock);
         var keys = new ReloadableKeyManager(
                 serverCa.issue(LeafProfile.server("kube-apiserver", List.of("kubernetes.default"))));
         Endpoint endpoint = this::answer;
         listener = new HttpsServer(
-                HttpConfig.listeningOn(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
+                HttpConfig.listeningOn(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
                 new Tls(keys, Trust.in(clientCa.chain()), Tls.ClientCertificates.WANTED),
                 endpoint);
         listener.start();
@@ -73,6 +80,10 @@ final class FakeSupervisor implements AutoCloseable {
         rejections.set(requests);
     }
 
+    CertificateAuthority clientCa() {
+        return clientCa;
+    }
+
     CertificateAuthority serverCa() {
         return serverCa;
     }
@@ -87,6 +98,11 @@ final class FakeSupervisor implements AutoCloseable {
     private void answer(Exchange exchange) throws IOException {
         if (exchange.path().equals("/cacerts")) {
             text(exchange, 200, Pem.encode(serverCa.chain()));
+            return;
+        }
+        if (exchange.path().equals(SiteKey.PROOF_PATH)) {
+            ServerJson.respondWithText(
+                    exchange, 200, new SiteKey(password).proofOf(ServerToken.hash(Pem.encode(serverCa.chain()))));
             return;
         }
         String caller = caller(exchange);
@@ -110,14 +126,14 @@ final class FakeSupervisor implements AutoCloseable {
 
     private void serve(Exchange exchange) throws IOException {
         String node = exchange.requestHeaders().first("k3s-Node-Name").orElse("");
+        var binding = new NodeBinding(node, "");
         switch (exchange.path()) {
             case "/v1-k3s/client-ca.crt" -> text(exchange, 200, Pem.encode(clientCa.chain()));
             case "/v1-k3s/config" -> text(exchange, 200, SETTINGS);
-            case "/v1-k3s/client-kubelet.crt" ->
-                sign(exchange, clientCa, LeafProfile.client("system:node:" + node, "system:nodes"));
-            case "/v1-k3s/client-kube-proxy.crt" -> sign(exchange, clientCa, LeafProfile.client("system:kube-proxy"));
+            case "/v1-k3s/client-kubelet.crt" -> sign(exchange, clientCa, LeafProfile.kubelet(binding));
+            case "/v1-k3s/client-kube-proxy.crt" -> sign(exchange, clientCa, bound("system:kube-proxy", binding));
             case "/v1-k3s/client-k3s-controller.crt" ->
-                sign(exchange, clientCa, LeafProfile.client("system:k3s-controller"));
+                sign(exchange, clientCa, bound("system:k3s-controller", binding));
             case "/v1-k3s/serving-kubelet.crt" -> {
                 String address = exchange.requestHeaders().first("k3s-Node-IP").orElseThrow();
                 sign(
@@ -128,6 +144,14 @@ final class FakeSupervisor implements AutoCloseable {
             }
             default -> text(exchange, 404, "no such page");
         }
+    }
+
+    private static LeafProfile bound(String user, NodeBinding binding) {
+        return new LeafProfile(
+                user,
+                List.of(),
+                List.of(binding.uri()),
+                LeafProfile.client(user).usages());
     }
 
     private static void sign(Exchange exchange, CertificateAuthority authority, LeafProfile profile)

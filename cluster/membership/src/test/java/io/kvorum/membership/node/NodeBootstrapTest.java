@@ -3,6 +3,7 @@ package io.kvorum.membership.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.nodestate.history.NodeHistory;
 import io.kvorum.pki.Identity;
 import io.kvorum.pki.ServerToken;
 import java.io.IOException;
@@ -103,14 +104,15 @@ class NodeBootstrapTest {
     @Test
     void caFilesEmptiedByAPowerFailureAreFetchedAgain() throws Exception {
         enrolment(server.token()).credentials();
-        var authority = new ServerCaDiscovery(node("10.0.0.7"), server.token(), closing);
-        authority.find();
+        var authority =
+                new ServerCaDiscovery(node("10.0.0.7"), NodeHistory.ofAgent(directory), server.token(), closing);
+        authority.find(() -> {});
         Files.delete(directory.resolve("agent/client-ca.crt.backup"));
         Files.delete(directory.resolve("agent/server-ca.crt.backup"));
         Files.writeString(directory.resolve("agent/client-ca.crt"), "");
         Files.writeString(directory.resolve("agent/server-ca.crt"), "-----BEGIN CERTIFICATE-----\n");
 
-        assertThat(authority.find()).isEqualTo(server.serverCa().chain());
+        assertThat(authority.find(() -> {})).isEqualTo(server.serverCa().chain());
         assertThat(enrolment(server.token()).credentials().clientAuthorities()).isNotEmpty();
         assertThat(directory.resolve("agent/client-ca.crt")).isNotEmptyFile();
     }
@@ -201,31 +203,37 @@ class NodeBootstrapTest {
 
     @Test
     void theCaIsTrustedOnlyIfItMatchesTheTokensHash() throws Exception {
-        assertThat(new ServerCaDiscovery(node("10.0.0.7"), server.token(), closing).find())
+        assertThat(new ServerCaDiscovery(node("10.0.0.7"), NodeHistory.ofAgent(directory), server.token(), closing)
+                        .find(() -> {}))
                 .isEqualTo(server.serverCa().chain());
 
         ServerToken other = new ServerToken("0".repeat(64), "server", "secret");
-        assertThatThrownBy(() -> new ServerCaDiscovery(node("10.0.0.7"), other, closing).find())
+        assertThatThrownBy(() -> new ServerCaDiscovery(node("10.0.0.7"), NodeHistory.ofAgent(directory), other, closing)
+                        .find(() -> {}))
                 .isInstanceOf(JoinRejected.class)
                 .hasMessageContaining("does not belong to the token's cluster");
     }
 
     @Test
     void aCachedCaNeedsNoServer() throws Exception {
-        var authority = new ServerCaDiscovery(node("10.0.0.7"), server.token(), closing);
-        List<X509Certificate> authorities = authority.find();
+        var authority =
+                new ServerCaDiscovery(node("10.0.0.7"), NodeHistory.ofAgent(directory), server.token(), closing);
+        List<X509Certificate> authorities = authority.find(() -> {});
         server.close();
 
-        assertThat(authority.find()).isEqualTo(authorities);
+        assertThat(authority.find(() -> {})).isEqualTo(authorities);
     }
 
     @Test
     void aNodeCanBeStoppedWhileItWaitsForServers() {
-        var authority = new ServerCaDiscovery(node("10.0.0.7"), server.token(), closing);
+        var authority =
+                new ServerCaDiscovery(node("10.0.0.7"), NodeHistory.ofAgent(directory), server.token(), closing);
         server.close();
         closing.countDown();
 
-        assertThatThrownBy(authority::find).isInstanceOf(JoinRejected.class).hasMessageContaining("stopped");
+        assertThatThrownBy(() -> authority.find(() -> {}))
+                .isInstanceOf(JoinRejected.class)
+                .hasMessageContaining("stopped");
     }
 
     private JoiningNode node(String address) {
@@ -288,14 +296,15 @@ class NodeBootstrapTest {
     @Test
     void truncatedPasswordAndCasAreRestoredWithoutAServer() throws Exception {
         enrolment(server.token()).credentials();
-        var discovery = new ServerCaDiscovery(node("10.0.0.7"), server.token(), closing);
-        discovery.find();
+        var discovery =
+                new ServerCaDiscovery(node("10.0.0.7"), NodeHistory.ofAgent(directory), server.token(), closing);
+        discovery.find(() -> {});
         server.asked();
         for (String name : List.of("password", "agent/client-ca.crt", "agent/server-ca.crt")) {
             String text = Files.readString(directory.resolve(name));
             Files.writeString(directory.resolve(name), text.substring(0, text.length() / 2));
 
-            discovery.find();
+            discovery.find(() -> {});
             enrolment(server.token()).credentials();
 
             assertThat(directory.resolve(name)).hasContent(text);

@@ -1,6 +1,5 @@
 package io.kvorum.kubelet.server;
 
-import io.kvorum.files.DataMount;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodListBuilder;
@@ -16,6 +15,7 @@ import io.kvorum.cri.runtime.ContainerState;
 import io.kvorum.cri.runtime.ContainerStatus;
 import io.kvorum.cri.runtime.ExecRequest;
 import io.kvorum.cri.runtime.PodSandbox;
+import io.kvorum.files.DataMount;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.QueryParameters;

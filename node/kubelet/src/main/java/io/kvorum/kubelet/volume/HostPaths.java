@@ -1,7 +1,7 @@
 package io.kvorum.kubelet.volume;
 
-import io.kvorum.files.DataMount;
 import io.fabric8.kubernetes.api.model.HostPathVolumeSource;
+import io.kvorum.files.DataMount;
 import io.kvorum.kubelet.desired.SetupFailed;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,15 +1,15 @@
 package io.kvorum.kubelet.volume;
 
-import java.util.List;
-import io.kvorum.files.DataMount;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.volume.LocalPathConfig;
+import io.kvorum.files.DataMount;
 import io.kvorum.replication.VolumePaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;

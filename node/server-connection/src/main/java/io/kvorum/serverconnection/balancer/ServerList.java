@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Stores the last known servers in K3s's file format, so that a node finds its cluster without the server that it joined through. */
-final class ServerList {
+public final class ServerList {
     private static final Logger LOG = LoggerFactory.getLogger(ServerList.class);
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -24,13 +24,13 @@ final class ServerList {
     private final String serverUrl;
 
     /** @param serverUrl the configured server address; a list saved for another address belongs to another cluster */
-    ServerList(Path file, String serverUrl) {
+    public ServerList(Path file, String serverUrl) {
         this.file = file;
         this.serverUrl = serverUrl;
     }
 
     /** Empty if there is no usable list; the node then uses the configured server address. */
-    List<ServerAddress> read() {
+    public List<ServerAddress> read() {
         try {
             if (!Files.exists(file)) {
                 return List.of();

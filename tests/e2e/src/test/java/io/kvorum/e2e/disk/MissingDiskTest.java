@@ -51,8 +51,10 @@ class MissingDiskTest {
 
         String missing = "not mounted at /var/lib/ssd.";
         assertThat(k3s("etcd-snapshot", "save").expectFailure()).contains(missing);
-        Await.until("the claim's event", LIMIT, () -> server.kubectl("describe", "pvc", "data")
-                .contains(missing));
+        Await.until(
+                "the claim's event",
+                LIMIT,
+                () -> server.kubectl("describe", "pvc", "data").contains(missing));
         Await.until("the problem", LIMIT, () -> k3s("status").out().contains(missing));
         assertThat(sh("ls -A /var/lib/ssd")).isEmpty();
 

@@ -485,6 +485,39 @@ class AgentsTest {
         server.kubectl("delete", "networkpolicy", "labelled");
     }
 
+    /** The third node gets the new secure token. The second one keeps running with a short token that the new server has too. */
+    @Test
+    @Order(99)
+    void agentsJoinAServerThatWasInstalledAgain() throws IOException {
+        String token = server.agentCommand().getLast().replaceFirst(".*:", "");
+        lab.kill("h2", "kvorum", "KILL");
+        lab.spawn("h2", "kvorum", server.agentCommand("--token", token));
+        Path volume = Files.createDirectories(third.path("/var/lib/rancher/k3s/storage/pvc-kept"));
+        lab.powerOff("h1");
+        lab.powerOn("h1");
+        lab.exec("h1", SOON, "rm", "-rf", "/var/lib/rancher/k3s", "/etc/rancher")
+                .expectSuccess();
+        Distribution.provideImages(lab, "h1");
+        lab.spawn(
+                "h1",
+                "kvorum",
+                server.serverCommand("--disable=traefik", "--token", token, "--cluster-cidr", "10.52.0.0/16"));
+        server.awaitReady();
+
+        third.restart();
+        third.awaitReady();
+        second.awaitReady();
+
+        assertThat(lab.exec("h3", SOON, "pgrep", "nginx").out()).isEmpty();
+        assertThat(volume).exists();
+        server.apply(OBJECTS);
+        server.kubectl("rollout", "status", "daemonset/web", "--timeout=60s");
+        server.kubectl("wait", "--for=condition=Ready", "pod/asker", "--timeout=60s");
+        assertThat(webAddresses()).hasSize(3).allMatch(address -> address.startsWith("10.52."));
+        Await.until(
+                "all web pods to answer", SOON, () -> webAddresses().stream().allMatch(AgentsTest::answers));
+    }
+
     private static boolean answers(String address) {
         return server.tryKubectl("exec", "asker", "--", "curl", "-sf", "--max-time", "2", "http://" + address + "/")
                         .exitCode()

@@ -129,7 +129,10 @@ class VolumeBenchmark {
         site.run("kubectl delete pvc --all");
         site.until("the deletion", () -> site.volumes().isEmpty());
         site.killKvorum("h2");
-        site.on("h2", "umount -l %1$s; rmdir %1$s; grep -lrx %1$s /etc/rancher/node | xargs -r rm".formatted(GuestSite.COPIES));
+        site.on(
+                "h2",
+                "umount -l %1$s; rmdir %1$s; grep -lrx %1$s /etc/rancher/node | xargs -r rm"
+                        .formatted(GuestSite.COPIES));
         site.startKvorum("h2");
         site.awaitNodes();
         long without = usedKibibytes();

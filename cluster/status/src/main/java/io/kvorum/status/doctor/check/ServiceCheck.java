@@ -1,6 +1,5 @@
 package io.kvorum.status.doctor.check;
 
-import java.util.concurrent.TimeoutException;
 import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.status.doctor.facts.Fact;
 import io.kvorum.status.doctor.facts.HostFacts;
@@ -9,6 +8,7 @@ import io.kvorum.status.doctor.probe.HostProbe;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
