@@ -17,18 +17,18 @@ final class CommandsTestedElsewhere {
                 "./check",
                 "./check --changed [BASE]",
                 "./check --full",
-                "./dev all",
-                "./dev all --changed [BASE]",
-                "./dev all --nightly",
-                "./dev arm64",
+                "./dev test --tier release",
+                "./dev test --changed [BASE]",
+                "./dev test --tier nightly",
+                "./dev test arm64",
                 "./dev bench ha",
                 "./dev build",
                 "./dev release --arch arm64",
                 "./dev release --sign ~/private.pem",
-                "./dev test -pl :mvcc",
-                "./dev vm",
-                "./dev vm --suite bullseye short",
-                "./dev vm selinux")) {
+                "./dev test :mvcc",
+                "./dev test vm",
+                "./dev test vm --only bullseye",
+                "./dev test vm --only selinux")) {
             reasons.put(command, suite);
         }
         reasons.put(
