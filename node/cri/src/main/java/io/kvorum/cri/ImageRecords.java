@@ -1,9 +1,14 @@
 package io.kvorum.cri;
 
-import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.kvorum.cri.containerd.ContentGrpc;
+import io.kvorum.cri.containerd.ContentProto.InfoRequest;
+import io.kvorum.cri.containerd.ImagesGrpc;
+import io.kvorum.cri.containerd.ImagesProto.GetImageRequest;
+import io.kvorum.cri.containerd.ImagesProto.ImageRecord;
+import io.kvorum.cri.containerd.ImagesProto.ListImagesRequest;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,30 +18,15 @@ import java.util.TreeMap;
  * imported image. Thread-safe.
  */
 public final class ImageRecords {
-    /** Field numbers from {@code images.proto} and {@code descriptor.proto}. */
-    private static final int NAME = 1;
-
-    private static final int IMAGE = 1;
-    private static final int TARGET = 3;
-    private static final int MEDIA_TYPE = 1;
-    private static final int DIGEST = 2;
-
-    /** Field numbers from {@code content.proto}. */
-    private static final int BLOB = 1;
-
-    private static final int INFO = 1;
-    private static final int LABELS = 5;
-    private static final int KEY = 1;
-
-    private final ContainerdService images;
-    private final ContainerdService content;
+    private final ImagesGrpc.ImagesBlockingStub images;
+    private final ContentGrpc.ContentBlockingStub content;
 
     /** The manifest or image index that a name refers to. */
     public record Target(String mediaType, String digest) {}
 
     public ImageRecords(Channel channel) {
-        this.content = new ContainerdService(channel, "containerd.services.content.v1.Content");
-        this.images = new ContainerdService(channel, "containerd.services.images.v1.Images");
+        this.content = ContentGrpc.newBlockingStub(channel);
+        this.images = ImagesGrpc.newBlockingStub(channel);
     }
 
     /**
@@ -45,9 +35,8 @@ public final class ImageRecords {
      */
     public Optional<Target> find(String name) {
         try {
-            UnknownFieldSet answer =
-                    images.call("Get", UnknownFieldSet.newBuilder().addField(NAME, ContainerdService.field(name)));
-            return Optional.of(targetOf(ContainerdService.message(answer, IMAGE)));
+            var request = GetImageRequest.newBuilder().setName(name).build();
+            return Optional.of(targetOf(CriClient.ofContainerd(images).get(request).getImage()));
         } catch (StatusRuntimeException failure) {
             if (failure.getStatus().getCode() == Status.Code.NOT_FOUND) {
                 return Optional.empty();
@@ -64,8 +53,8 @@ public final class ImageRecords {
     public SortedMap<String, Target> all() {
         try {
             SortedMap<String, Target> all = new TreeMap<>();
-            ContainerdService.messages(images.call("List", UnknownFieldSet.newBuilder()), IMAGE)
-                    .forEach(image -> all.put(ContainerdService.text(image, NAME), targetOf(image)));
+            CriClient.ofContainerd(images).list(ListImagesRequest.getDefaultInstance()).getImagesList()
+                    .forEach(image -> all.put(image.getName(), targetOf(image)));
             return all;
         } catch (StatusRuntimeException failure) {
             throw new CriException("Images.List", failure);
@@ -79,10 +68,9 @@ public final class ImageRecords {
      */
     public boolean isUnpacked(String imageId) {
         try {
-            UnknownFieldSet answer =
-                    content.call("Info", UnknownFieldSet.newBuilder().addField(BLOB, ContainerdService.field(imageId)));
-            return ContainerdService.messages(ContainerdService.message(answer, INFO), LABELS).stream()
-                    .anyMatch(label -> ContainerdService.text(label, KEY).startsWith("containerd.io/gc.ref.snapshot."));
+            var request = InfoRequest.newBuilder().setDigest(imageId).build();
+            return CriClient.ofContainerd(content).info(request).getInfo().getLabelsMap().keySet().stream()
+                    .anyMatch(label -> label.startsWith("containerd.io/gc.ref.snapshot."));
         } catch (StatusRuntimeException failure) {
             if (failure.getStatus().getCode() == Status.Code.NOT_FOUND) {
                 return false;
@@ -91,8 +79,7 @@ public final class ImageRecords {
         }
     }
 
-    private static Target targetOf(UnknownFieldSet image) {
-        UnknownFieldSet target = ContainerdService.message(image, TARGET);
-        return new Target(ContainerdService.text(target, MEDIA_TYPE), ContainerdService.text(target, DIGEST));
+    private static Target targetOf(ImageRecord image) {
+        return new Target(image.getTarget().getMediaType(), image.getTarget().getDigest());
     }
 }

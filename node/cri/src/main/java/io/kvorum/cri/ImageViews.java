@@ -1,10 +1,14 @@
 package io.kvorum.cri;
 
-import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.kvorum.cri.containerd.SnapshotsGrpc;
+import io.kvorum.cri.containerd.SnapshotsProto.SnapshotMount;
+import io.kvorum.cri.containerd.SnapshotsProto.SnapshotMounts;
+import io.kvorum.cri.containerd.SnapshotsProto.SnapshotRequest;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Creates read-only views of images with containerd's snapshot service ({@code containerd.services.snapshots.v1.Snapshots}), because
@@ -13,29 +17,15 @@ import java.util.List;
  */
 public final class ImageViews {
     /** Protects the view from containerd's garbage collection. */
-    private static final UnknownFieldSet KEPT = UnknownFieldSet.newBuilder()
-            .addField(1, ContainerdService.field("containerd.io/gc.root"))
-            .addField(2, ContainerdService.field("kvorum"))
-            .build();
+    private static final Map<String, String> KEPT = Map.of("containerd.io/gc.root", "kvorum");
 
-    /** Field numbers from {@code snapshots.proto} and {@code mount.proto}. */
-    private static final int SNAPSHOTTER = 1;
-
-    private static final int KEY = 2;
-    private static final int PARENT = 3;
-    private static final int LABELS = 4;
-    private static final int MOUNTS = 1;
-    private static final int TYPE = 1;
-    private static final int SOURCE = 2;
-    private static final int OPTIONS = 4;
-
-    private final ContainerdService snapshots;
+    private final SnapshotsGrpc.SnapshotsBlockingStub snapshots;
 
     /** The mount(8) arguments of a view. */
     public record Mount(String type, String source, List<String> options) {}
 
     ImageViews(Channel channel) {
-        this.snapshots = new ContainerdService(channel, "containerd.services.snapshots.v1.Snapshots");
+        this.snapshots = SnapshotsGrpc.newBlockingStub(channel);
     }
 
     /**
@@ -45,24 +35,17 @@ public final class ImageViews {
      */
     public Mount open(String snapshotter, String key, String layers) {
         try {
-            UnknownFieldSet answer;
+            SnapshotMounts answer;
             try {
-                answer = snapshots.call(
-                        "View",
-                        request(snapshotter, key)
-                                .addField(PARENT, ContainerdService.field(layers))
-                                .addField(LABELS, ContainerdService.field(KEPT)));
+                answer = CriClient.ofContainerd(snapshots).view(request(snapshotter, key).setParent(layers).putAllLabels(KEPT).build());
             } catch (StatusRuntimeException failure) {
                 if (failure.getStatus().getCode() != Status.Code.ALREADY_EXISTS) {
                     throw failure;
                 }
-                answer = snapshots.call("Mounts", request(snapshotter, key));
+                answer = CriClient.ofContainerd(snapshots).mounts(request(snapshotter, key).build());
             }
-            UnknownFieldSet mount = ContainerdService.message(answer, MOUNTS);
-            return new Mount(
-                    ContainerdService.text(mount, TYPE),
-                    ContainerdService.text(mount, SOURCE),
-                    ContainerdService.texts(mount, OPTIONS));
+            SnapshotMount mount = answer.getMounts(0);
+            return new Mount(mount.getType(), mount.getSource(), List.copyOf(mount.getOptionsList()));
         } catch (StatusRuntimeException failure) {
             throw new CriException("Snapshots.View", failure);
         }
@@ -71,7 +54,7 @@ public final class ImageViews {
     /** Removes the view. Succeeds if the view does not exist. */
     public void remove(String snapshotter, String key) {
         try {
-            snapshots.call("Remove", request(snapshotter, key));
+            CriClient.ofContainerd(snapshots).remove(request(snapshotter, key).build());
         } catch (StatusRuntimeException failure) {
             if (failure.getStatus().getCode() != Status.Code.NOT_FOUND) {
                 throw new CriException("Snapshots.Remove", failure);
@@ -79,9 +62,7 @@ public final class ImageViews {
         }
     }
 
-    private static UnknownFieldSet.Builder request(String snapshotter, String key) {
-        return UnknownFieldSet.newBuilder()
-                .addField(SNAPSHOTTER, ContainerdService.field(snapshotter))
-                .addField(KEY, ContainerdService.field(key));
+    private static SnapshotRequest.Builder request(String snapshotter, String key) {
+        return SnapshotRequest.newBuilder().setSnapshotter(snapshotter).setKey(key);
     }
 }

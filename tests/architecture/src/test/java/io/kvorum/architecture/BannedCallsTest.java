@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class BannedCallsTest {
     /** Written by the protobuf compiler. */
     private static final List<String> GENERATED =
-            List.of("io.kvorum.cri.events", "io.kvorum.cri.runtime", "io.kvorum.jraft.wire.proto");
+            List.of("io.kvorum.cri.containerd", "io.kvorum.cri.events", "io.kvorum.cri.runtime", "io.kvorum.jraft.wire.proto");
 
     private static JavaClasses product;
 
