@@ -1,6 +1,7 @@
 package io.kvorum.apimachinery.protobuf;
 
 import io.kvorum.apimachinery.tree.Tree;
+import io.kvorum.model.FieldKind;
 import io.kvorum.model.WireReader;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +69,7 @@ final class MessageDecoder {
     }
 
     private void single(MessageField field, WireType wireType, ObjectNode object, int depth) {
-        expect(field.kind().wireType(), wireType, field);
+        expect(WireType.of(field.kind()), wireType, field);
         JsonNode present = object.get(field.jsonName());
         if (field.kind() == FieldKind.MESSAGE && present instanceof ObjectNode sameMessage) {
             message(field, sameMessage, depth); // repeated occurrences of a message are merged
@@ -92,7 +93,7 @@ final class MessageDecoder {
     }
 
     private void items(MessageField field, WireType wireType, ArrayNode items, int depth) {
-        WireType expected = field.kind().wireType();
+        WireType expected = WireType.of(field.kind());
         if (wireType == WireType.LENGTH && expected != WireType.LENGTH) {
             int outer = in.enter(); // a packed repeated field
             while (!in.isAtEnd()) {
@@ -115,7 +116,7 @@ final class MessageDecoder {
             int tag = in.tag();
             if (tag == MessageField.tag(1, WireType.LENGTH)) {
                 key = in.string();
-            } else if (tag == MessageField.tag(2, field.kind().wireType())) {
+            } else if (tag == MessageField.tag(2, WireType.of(field.kind()))) {
                 value = value(field, depth);
             } else {
                 in.skip(tag);

@@ -1,6 +1,7 @@
 package io.kvorum.apimachinery.protobuf;
 
 import io.kvorum.model.Bytes;
+import io.kvorum.model.FieldKind;
 import java.time.Instant;
 import java.util.Base64;
 
@@ -103,7 +104,7 @@ final class MessageEncoder {
             case SCHEMA_OR_TEXTS -> schemaOrList(FieldKind.STRING, field);
             case SCHEMA_OR_FLAG -> schemaOrFlag(field);
         }
-        WireType type = kind.wireType();
+        WireType type = WireType.of(kind);
         if (type == WireType.LENGTH) {
             out.lengthSince(size);
         }

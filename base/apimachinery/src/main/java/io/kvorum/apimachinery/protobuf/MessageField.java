@@ -1,5 +1,7 @@
 package io.kvorum.apimachinery.protobuf;
 
+import io.kvorum.model.FieldKind;
+
 /**
  * A field of a message.
  *
@@ -18,7 +20,7 @@ record MessageField(int number, Shape shape, FieldKind kind, boolean dropsZero, 
     }
 
     int tag() {
-        return tag(number, kind.wireType());
+        return tag(number, WireType.of(kind));
     }
 
     static int tag(int number, WireType type) {

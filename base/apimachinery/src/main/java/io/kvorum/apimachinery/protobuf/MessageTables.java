@@ -1,5 +1,6 @@
 package io.kvorum.apimachinery.protobuf;
 
+import io.kvorum.model.FieldKind;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.kvorum.apimachinery.protobuf;
 
+import io.kvorum.model.FieldKind;
+
 /** The low three bits of a tag. */
 enum WireType {
     VARINT(0),
@@ -17,6 +19,13 @@ enum WireType {
 
     int number() {
         return number;
+    }
+
+    static WireType of(FieldKind kind) {
+        if (kind == FieldKind.BOOLEAN || kind == FieldKind.WHOLE_NUMBER) {
+            return VARINT;
+        }
+        return kind == FieldKind.DOUBLE ? FIXED64 : LENGTH;
     }
 
     static WireType of(int tag) {

@@ -2,6 +2,7 @@ package io.kvorum.catalogue.generator;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.kvorum.model.FieldKind;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -55,7 +56,7 @@ final class MessageWriter {
         types.forEach(type -> factsByName.put(type.name(), type));
         for (TypeFacts type : types) {
             Descriptor message = descriptors.get(ProtobufDescriptors.messageName(type.name()));
-            if (message != null && MessageKind.of(message) == MessageKind.MESSAGE) {
+            if (message != null && FieldKinds.of(message) == FieldKind.MESSAGE) {
                 collect(message);
             }
         }
@@ -98,13 +99,13 @@ final class MessageWriter {
     /** Returns the message type of a field or of a map's values. */
     private Optional<Descriptor> referred(FieldDescriptor field) {
         FieldDescriptor value = value(field);
-        MessageKind kind = MessageKind.of(value);
-        if (kind == MessageKind.MESSAGE) {
+        FieldKind kind = FieldKinds.of(value);
+        if (kind == FieldKind.MESSAGE) {
             return Optional.of(value.getMessageType());
         }
         return kind.refersToMessage()
                 ? Optional.of(value.getMessageType()
-                        .findFieldByNumber(kind == MessageKind.SCHEMA_OR_FLAG ? 2 : 1)
+                        .findFieldByNumber(kind == FieldKind.SCHEMA_OR_FLAG ? 2 : 1)
                         .getMessageType())
                 : Optional.empty();
     }
@@ -150,7 +151,7 @@ final class MessageWriter {
      * @return true if the field is an embedded struct, that is, if its message contains a field of the JSON form
      */
     private static boolean claimInlined(FieldDescriptor field, Map<String, ModelField> unclaimed) {
-        if (field.isRepeated() || MessageKind.of(field) != MessageKind.MESSAGE) {
+        if (field.isRepeated() || FieldKinds.of(field) != FieldKind.MESSAGE) {
             return false;
         }
         boolean isClaimed = false;
@@ -179,10 +180,10 @@ final class MessageWriter {
             boolean dropsZero,
             List<String> names)
             throws IOException {
-        MessageKind kind = MessageKind.of(value(field));
+        FieldKind kind = FieldKinds.of(value(field));
         out.writeShort(field.getNumber());
         out.writeByte(isInline ? INLINE : field.isMapField() ? MAP : field.isRepeated() ? LIST : SINGLE);
-        out.writeByte(kind.place());
+        out.writeByte(List.of(FieldKind.values()).indexOf(kind));
         out.writeBoolean(kind.isPlain() && dropsZero);
         out.writeUTF(jsonName);
         if (kind.refersToMessage()) {
