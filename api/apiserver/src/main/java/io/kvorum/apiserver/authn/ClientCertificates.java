@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.authn;
 
+import io.kvorum.model.ExpiringCache;
 import io.kvorum.model.Sha256;
 import io.kvorum.model.SubjectName;
 import java.security.cert.CertificateEncodingException;

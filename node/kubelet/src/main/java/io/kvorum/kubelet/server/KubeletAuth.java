@@ -3,6 +3,7 @@ package io.kvorum.kubelet.server;
 import io.kvorum.http.ClientRequest;
 import io.kvorum.http.Exchange;
 import io.kvorum.kubelet.node.ApiOutage;
+import io.kvorum.model.ExpiringCache;
 import io.kvorum.model.Sha256;
 import io.kvorum.model.SubjectName;
 import io.kvorum.model.share.ClientKey;
@@ -13,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,7 @@ final class KubeletAuth {
     private record Right(Caller caller, String verb, String subresource) {}
 
     private final AccessReviews reviews;
+    private final InstantSource clock;
     private final ReviewLimit limit = new ReviewLimit();
     /** Keyed by the token's hash, so that no token stays in memory. */
     private final ExpiringCache<String, Optional<Caller>> callers;
@@ -47,8 +50,9 @@ final class KubeletAuth {
 
     KubeletAuth(AccessReviews reviews, InstantSource clock) {
         this.reviews = reviews;
-        this.callers = new ExpiringCache<>(caller -> caller.isPresent() ? KNOWN : REFUSED, clock);
-        this.rights = new ExpiringCache<>(isAllowed -> isAllowed ? ALLOWED : REFUSED, clock);
+        this.clock = clock;
+        this.callers = new ExpiringCache<>(clock);
+        this.rights = new ExpiringCache<>(clock);
     }
 
     Verdict judge(Exchange exchange) {
@@ -88,20 +92,26 @@ final class KubeletAuth {
     }
 
     private Optional<Caller> holder(String token, ClientKey source) {
-        return review(source, callers, Sha256.hex(token), _ -> reviews.whoHas(token))
+        return review(source, callers, Sha256.hex(token), () -> reviews.whoHas(token), caller -> caller.isPresent() ? KNOWN : REFUSED)
                 .flatMap(caller -> caller);
     }
 
     private boolean may(Right right) {
         ClientKey client = ClientKey.ofUser(right.caller().user());
-        return review(client, rights, right, each -> reviews.mayUse(each.caller(), each.verb(), each.subresource()))
+        return review(client, rights, right, () -> reviews.mayUse(right.caller(), right.verb(), right.subresource()), isAllowed -> isAllowed ? ALLOWED : REFUSED)
                 .orElse(false);
     }
 
     /** Returns a cached result, or requests one from the API server; empty if that fails, so that access is denied. */
-    private <K, V> Optional<V> review(ClientKey client, ExpiringCache<K, V> cache, K key, Function<K, V> request) {
+    private <K, V> Optional<V> review(ClientKey client, ExpiringCache<K, V> cache, K key, Supplier<V> request, Function<V, Duration> lifetime) {
+        // Another request may have filled the cache while this one waited for its turn.
+        Supplier<V> load = () -> cache.find(key).orElseGet(() -> {
+            V result = request.get();
+            cache.keep(key, result, clock.instant().plus(lifetime.apply(result)));
+            return result;
+        });
         try {
-            return cache.known(key).or(() -> limit.run(client, () -> cache.get(key, request)));
+            return cache.find(key).or(() -> limit.run(client, load));
         } catch (RuntimeException failure) {
             (ApiOutage.isCauseOf(failure) ? LOG.atDebug() : LOG.atWarn())
                     .addKeyValue("reason", failure.getMessage())

@@ -2,9 +2,9 @@ package io.kvorum.apiserver.authn.external;
 
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apiserver.authn.Caller;
-import io.kvorum.apiserver.authn.ExpiringCache;
 import io.kvorum.apiserver.authn.TokenAuthenticator;
 import io.kvorum.apiserver.authn.TokenResult;
+import io.kvorum.model.ExpiringCache;
 import io.kvorum.model.Sha256;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.kvorum.apiserver.authn;
+package io.kvorum.model;
 
 import java.time.Instant;
 import java.time.InstantSource;
