@@ -6,10 +6,10 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** The base of trust managers that verify only servers and ignore the host name. Thread-safe. */
-abstract class ServerOnlyTrustManager extends X509ExtendedTrustManager {
+/** The base of trust managers that verify only servers and replace the check of the host name. Thread-safe. */
+public abstract class ServerOnlyTrustManager extends X509ExtendedTrustManager {
     @Override
-    public final void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
         checkServerTrusted(chain, authType);
     }

@@ -1,21 +1,20 @@
 package io.kvorum.apiserver.proxy;
 
 import io.kvorum.model.SubjectName;
+import io.kvorum.pki.ServerOnlyTrustManager;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
  * Verifies that a server is the kubelet of the Node whose name is the socket's peer host. The subject decides, because an agent chooses
  * the addresses in its Node and in its certificate. A failure ends the handshake before the client certificate is sent. Thread-safe.
  */
-public final class KubeletCertificate extends X509ExtendedTrustManager {
+public final class KubeletCertificate extends ServerOnlyTrustManager {
     private static final String API_SERVER = "kubernetes.default";
 
     private final X509TrustManager authorities;
@@ -51,36 +50,12 @@ public final class KubeletCertificate extends X509ExtendedTrustManager {
     }
 
     @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        throw unsupported();
-    }
-
-    @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        throw unsupported();
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        throw unsupported();
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        throw unsupported();
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        throw unsupported();
+        throw new CertificateException("only the server certificate of a socket can be verified by node name");
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
         return authorities.getAcceptedIssuers();
-    }
-
-    private static CertificateException unsupported() {
-        return new CertificateException("only the server certificate of a socket can be verified by node name");
     }
 }

@@ -1,16 +1,14 @@
 package io.kvorum.apiserver.proxy;
 
-import java.net.Socket;
+import io.kvorum.pki.ServerOnlyTrustManager;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /** Verifies a server certificate against a Service's DNS name instead of the URL's host, which is a pod IP. Thread-safe. */
-final class ServiceCertificate extends X509ExtendedTrustManager {
+final class ServiceCertificate extends ServerOnlyTrustManager {
     private static final int DNS_NAME = 2;
 
     private final X509TrustManager authorities;
@@ -40,31 +38,6 @@ final class ServiceCertificate extends X509ExtendedTrustManager {
         return name.equalsIgnoreCase(serverName)
                 || (name.startsWith("*.")
                         && name.substring(1).equalsIgnoreCase(serverName.substring(serverName.indexOf('.'))));
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        checkServerTrusted(chain, type);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        checkServerTrusted(chain, type);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        throw new CertificateException("only server certificates can be verified by Service name");
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        checkClientTrusted(chain, type);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        checkClientTrusted(chain, type);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.HTTPGetAction;
 import io.fabric8.kubernetes.api.model.HTTPHeader;
 import io.kvorum.http.RequestHead;
 import io.kvorum.http.ResponseHead;
+import io.kvorum.pki.InsecureTrustManager;
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -26,7 +27,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
 
 /** One HTTP probe or hook. Redirects are followed while they stay on the same host. Used once, by one thread. */
 final class HttpCheck {
@@ -146,12 +150,19 @@ final class HttpCheck {
             plain.connect(new InetSocketAddress(target.host(), target.port()), left(deadline));
             plain.setSoTimeout(left(deadline));
             try (Socket socket = target.tls()
-                    ? InsecureTls.sockets().createSocket(plain, target.host(), target.port(), true)
+                    ? unverifiedTls().createSocket(plain, target.host(), target.port(), true)
                     : plain) {
                 request(target).writeTo(socket.getOutputStream());
                 return answer(new BufferedInputStream(untilDeadline(socket), 1024));
             }
         }
+    }
+
+    /** As in upstream, a probe does not verify the certificate. */
+    private static SSLSocketFactory unverifiedTls() throws GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, new TrustManager[] {new InsecureTrustManager()}, null);
+        return context.getSocketFactory();
     }
 
     private InputStream untilDeadline(Socket socket) throws IOException {
