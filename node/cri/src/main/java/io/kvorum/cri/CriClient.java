@@ -78,13 +78,7 @@ public final class CriClient implements AutoCloseable {
                 .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(namespaceHeader()));
     }
 
-    /** Prepares a short call to one of containerd's own services. */
-    static <S extends AbstractStub<S>> S ofContainerd(S stub) {
-        return stub.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(namespaceHeader()))
-                .withDeadlineAfter(QUICK);
-    }
-
-    private static Metadata namespaceHeader() {
+    static Metadata namespaceHeader() {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("containerd-namespace", Metadata.ASCII_STRING_MARSHALLER), "k8s.io");
         return headers;

@@ -36,7 +36,7 @@ public final class ImageRecords {
     public Optional<Target> find(String name) {
         try {
             var request = GetImageRequest.newBuilder().setName(name).build();
-            return Optional.of(targetOf(CriClient.ofContainerd(images).get(request).getImage()));
+            return Optional.of(targetOf(ContainerdCalls.to(images).get(request).getImage()));
         } catch (StatusRuntimeException failure) {
             if (failure.getStatus().getCode() == Status.Code.NOT_FOUND) {
                 return Optional.empty();
@@ -53,7 +53,7 @@ public final class ImageRecords {
     public SortedMap<String, Target> all() {
         try {
             SortedMap<String, Target> all = new TreeMap<>();
-            CriClient.ofContainerd(images).list(ListImagesRequest.getDefaultInstance()).getImagesList()
+            ContainerdCalls.to(images).list(ListImagesRequest.getDefaultInstance()).getImagesList()
                     .forEach(image -> all.put(image.getName(), targetOf(image)));
             return all;
         } catch (StatusRuntimeException failure) {
@@ -69,7 +69,7 @@ public final class ImageRecords {
     public boolean isUnpacked(String imageId) {
         try {
             var request = InfoRequest.newBuilder().setDigest(imageId).build();
-            return CriClient.ofContainerd(content).info(request).getInfo().getLabelsMap().keySet().stream()
+            return ContainerdCalls.to(content).info(request).getInfo().getLabelsMap().keySet().stream()
                     .anyMatch(label -> label.startsWith("containerd.io/gc.ref.snapshot."));
         } catch (StatusRuntimeException failure) {
             if (failure.getStatus().getCode() == Status.Code.NOT_FOUND) {

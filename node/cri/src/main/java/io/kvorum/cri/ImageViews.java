@@ -37,12 +37,12 @@ public final class ImageViews {
         try {
             SnapshotMounts answer;
             try {
-                answer = CriClient.ofContainerd(snapshots).view(request(snapshotter, key).setParent(layers).putAllLabels(KEPT).build());
+                answer = ContainerdCalls.to(snapshots).view(request(snapshotter, key).setParent(layers).putAllLabels(KEPT).build());
             } catch (StatusRuntimeException failure) {
                 if (failure.getStatus().getCode() != Status.Code.ALREADY_EXISTS) {
                     throw failure;
                 }
-                answer = CriClient.ofContainerd(snapshots).mounts(request(snapshotter, key).build());
+                answer = ContainerdCalls.to(snapshots).mounts(request(snapshotter, key).build());
             }
             SnapshotMount mount = answer.getMounts(0);
             return new Mount(mount.getType(), mount.getSource(), List.copyOf(mount.getOptionsList()));
@@ -54,7 +54,7 @@ public final class ImageViews {
     /** Removes the view. Succeeds if the view does not exist. */
     public void remove(String snapshotter, String key) {
         try {
-            CriClient.ofContainerd(snapshots).remove(request(snapshotter, key).build());
+            ContainerdCalls.to(snapshots).remove(request(snapshotter, key).build());
         } catch (StatusRuntimeException failure) {
             if (failure.getStatus().getCode() != Status.Code.NOT_FOUND) {
                 throw new CriException("Snapshots.Remove", failure);
