@@ -1,15 +1,15 @@
 package io.kvorum.cli;
 
 import io.kvorum.certificates.CaRotationClient;
-import io.kvorum.cli.options.NodeSettings;
+import io.kvorum.cli.site.ServerFlags;
 import io.kvorum.server.host.Logging;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -28,17 +28,8 @@ final class CertificateRotateCaCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(
-            names = {"-d", "--data-dir"},
-            defaultValue = NodeSettings.DATA_DIR,
-            description = "Data directory (default: ${DEFAULT-VALUE})")
-    private Path dataDirectory;
-
-    @Option(
-            names = {"-s", "--server"},
-            defaultValue = "https://127.0.0.1:6443",
-            description = "URL of the server (default: ${DEFAULT-VALUE})")
-    private URI server;
+    @Mixin
+    private ServerFlags server;
 
     @Option(names = "--path", description = "Directory that contains tls/ with the new CAs (default: generate new CAs)")
     private @Nullable Path path;
@@ -60,7 +51,7 @@ final class CertificateRotateCaCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Logging.start(false);
-        var admin = new CaRotationClient(dataDirectory.resolve("server"), server, InstantSource.system());
+        var admin = new CaRotationClient(server.serverDirectory(), server.url(), InstantSource.system());
         Path given = path;
         if (discardsCurrent) {
             if (given != null) {

@@ -1,19 +1,16 @@
 package io.kvorum.cli;
 
-import io.kvorum.cli.options.NodeSettings;
+import io.kvorum.cli.site.ServerFlags;
 import io.kvorum.model.OperatorError;
 import io.kvorum.notifications.NotificationService;
 import io.kvorum.notifications.NotificationService.TestReport;
 import io.kvorum.notifications.NotificationService.TestResult;
-import io.kvorum.status.StatusClient;
 import java.io.PrintWriter;
-import java.net.URI;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code notify}: tests the receivers of notifications. */
@@ -41,21 +38,12 @@ final class NotifyCommand implements Runnable {
         @Spec
         private CommandSpec spec;
 
-        @Option(
-                names = {"--data-dir", "-d"},
-                defaultValue = NodeSettings.DATA_DIR,
-                description = "Data directory (default ${DEFAULT-VALUE})")
-        private Path dataDir;
-
-        @Option(
-                names = {"--server", "-s"},
-                defaultValue = "https://127.0.0.1:6443",
-                description = "URL of the server that sends the test (default ${DEFAULT-VALUE})")
-        private URI server;
+        @Mixin
+    private ServerFlags server;
 
         @Override
         public Integer call() {
-            TestReport report = new StatusClient(dataDir, server).post(NotificationService.TEST_PATH, TestReport.class);
+            TestReport report = server.client().post(NotificationService.TEST_PATH, TestReport.class);
             List<TestResult> receivers = report.receivers();
             if (receivers.isEmpty()) {
                 throw new OperatorError(

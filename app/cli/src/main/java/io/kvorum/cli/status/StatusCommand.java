@@ -1,19 +1,17 @@
 package io.kvorum.cli.status;
 
-import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.cli.options.OutputFormat;
+import io.kvorum.cli.site.ServerFlags;
 import io.kvorum.model.GoDuration;
 import io.kvorum.status.ClusterStatus;
-import io.kvorum.status.StatusClient;
 import io.kvorum.status.StatusJson;
 import java.io.PrintWriter;
-import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -41,18 +39,8 @@ public final class StatusCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(
-            names = {"--data-dir", "-d"},
-            defaultValue = NodeSettings.DATA_DIR,
-            description = "Data directory (default ${DEFAULT-VALUE})")
-    private Path dataDir;
-
-    /** This option ignores {@code K3S_URL}: that variable names the server that this server joined, which may be down. */
-    @Option(
-            names = {"--server", "-s"},
-            defaultValue = "https://127.0.0.1:6443",
-            description = "URL of the server to query (default ${DEFAULT-VALUE})")
-    private URI server;
+    @Mixin
+    private ServerFlags server;
 
     @Option(
             names = {"--output", "-o"},
@@ -98,7 +86,7 @@ public final class StatusCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "use only one of --web, --acknowledge and --unacknowledge");
         }
-        var client = new StatusClient(dataDir, server);
+        var client = server.client();
         if (acknowledged != null) {
             return printMessage(client.acknowledge(acknowledged, duration));
         }

@@ -3,6 +3,7 @@ package io.kvorum.cli.status;
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.cli.options.OutputFormat;
 import io.kvorum.cli.options.TextTable;
+import io.kvorum.cli.site.ServerFlags;
 import io.kvorum.model.OperatorError;
 import io.kvorum.server.VolumeStartup;
 import io.kvorum.server.host.Logging;
@@ -10,7 +11,6 @@ import io.kvorum.volumes.VolumeClient;
 import io.kvorum.volumes.VolumeStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -53,23 +54,14 @@ public final class VolumeCommand implements Runnable {
         @Spec
         private CommandSpec spec;
 
-        @Option(
-                names = {"-d", "--data-dir"},
-                defaultValue = NodeSettings.DATA_DIR,
-                description = "Data directory (default: ${DEFAULT-VALUE})")
-        private Path dataDirectory;
-
-        @Option(
-                names = {"-s", "--server"},
-                defaultValue = "https://127.0.0.1:6443",
-                description = "URL of the server (default: ${DEFAULT-VALUE})")
-        private URI server;
+        @Mixin
+    private ServerFlags server;
 
         @Override
         public Integer call() throws InterruptedException {
             Logging.start(false);
             run(
-                    new VolumeClient(dataDirectory.resolve("server"), server),
+                    new VolumeClient(server.serverDirectory(), server.url()),
                     spec.commandLine().getOut());
             return 0;
         }
