@@ -39,7 +39,7 @@ final class NotifyCommand implements Runnable {
         private CommandSpec spec;
 
         @Mixin
-    private ServerFlags server;
+        private ServerFlags server;
 
         @Override
         public Integer call() {

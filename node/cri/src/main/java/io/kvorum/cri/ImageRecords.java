@@ -53,7 +53,9 @@ public final class ImageRecords {
     public SortedMap<String, Target> all() {
         try {
             SortedMap<String, Target> all = new TreeMap<>();
-            ContainerdCalls.to(images).list(ListImagesRequest.getDefaultInstance()).getImagesList()
+            ContainerdCalls.to(images)
+                    .list(ListImagesRequest.getDefaultInstance())
+                    .getImagesList()
                     .forEach(image -> all.put(image.getName(), targetOf(image)));
             return all;
         } catch (StatusRuntimeException failure) {

@@ -37,12 +37,17 @@ public final class ImageViews {
         try {
             SnapshotMounts answer;
             try {
-                answer = ContainerdCalls.to(snapshots).view(request(snapshotter, key).setParent(layers).putAllLabels(KEPT).build());
+                answer = ContainerdCalls.to(snapshots)
+                        .view(request(snapshotter, key)
+                                .setParent(layers)
+                                .putAllLabels(KEPT)
+                                .build());
             } catch (StatusRuntimeException failure) {
                 if (failure.getStatus().getCode() != Status.Code.ALREADY_EXISTS) {
                     throw failure;
                 }
-                answer = ContainerdCalls.to(snapshots).mounts(request(snapshotter, key).build());
+                answer = ContainerdCalls.to(snapshots)
+                        .mounts(request(snapshotter, key).build());
             }
             SnapshotMount mount = answer.getMounts(0);
             return new Mount(mount.getType(), mount.getSource(), List.copyOf(mount.getOptionsList()));

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 /** Bans calls from some modules: clocks and randomness in replicated code, standard output outside the CLI. */
 class BannedCallsTest {
     /** Written by the protobuf compiler. */
-    private static final List<String> GENERATED =
-            List.of("io.kvorum.cri.containerd", "io.kvorum.cri.events", "io.kvorum.cri.runtime", "io.kvorum.jraft.wire.proto");
+    private static final List<String> GENERATED = List.of(
+            "io.kvorum.cri.containerd", "io.kvorum.cri.events", "io.kvorum.cri.runtime", "io.kvorum.jraft.wire.proto");
 
     private static JavaClasses product;
 

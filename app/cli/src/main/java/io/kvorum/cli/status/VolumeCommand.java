@@ -55,7 +55,7 @@ public final class VolumeCommand implements Runnable {
         private CommandSpec spec;
 
         @Mixin
-    private ServerFlags server;
+        private ServerFlags server;
 
         @Override
         public Integer call() throws InterruptedException {

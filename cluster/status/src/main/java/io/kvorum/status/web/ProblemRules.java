@@ -1,14 +1,16 @@
 package io.kvorum.status.web;
 
+import static io.kvorum.status.workload.ObjectFields.condition;
+
+import io.kvorum.status.workload.ObjectFields;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
 /** Decides which workloads are unhealthy and which events are recent. Stateless. */
 final class ProblemRules {
@@ -97,15 +99,6 @@ final class ProblemRules {
                 pod.at("/status/containerStatuses").valueStream());
     }
 
-    private static JsonNode condition(JsonNode pod, String type) {
-        JsonNode conditions = pod.at("/status/conditions");
-        return conditions
-                .valueStream()
-                .filter(condition -> text(condition, "type").equals(type))
-                .findFirst()
-                .orElse(MissingNode.getInstance());
-    }
-
     static Optional<Problem> ofEvent(JsonNode event, Instant now) {
         // Clients set these timestamps. A timestamp in the future would keep the event at the top of the list.
         Instant last = Stream.of(
@@ -139,10 +132,6 @@ final class ProblemRules {
     }
 
     private static Instant time(JsonNode timestamp) {
-        try {
-            return Instant.parse(timestamp.asString(""));
-        } catch (DateTimeParseException e) {
-            return Instant.EPOCH;
-        }
+        return Objects.requireNonNullElse(ObjectFields.time(timestamp), Instant.EPOCH);
     }
 }

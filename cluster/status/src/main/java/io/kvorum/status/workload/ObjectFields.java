@@ -7,7 +7,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /** Reads fields that tenants and nodes write. An invalid or oversized value must not affect other objects. Stateless. */
-final class ObjectFields {
+public final class ObjectFields {
     private static final int MAX_LENGTH = 253;
 
     private ObjectFields() {}
@@ -17,7 +17,7 @@ final class ObjectFields {
         return text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH);
     }
 
-    static @Nullable Instant time(JsonNode field) {
+    public static @Nullable Instant time(JsonNode field) {
         try {
             return field.isString() ? Instant.parse(field.asString()) : null;
         } catch (DateTimeParseException _) {
@@ -25,7 +25,7 @@ final class ObjectFields {
         }
     }
 
-    static JsonNode condition(JsonNode object, String type) {
+    public static JsonNode condition(JsonNode object, String type) {
         return object.at("/status/conditions")
                 .valueStream()
                 .filter(condition -> text(condition.path("type")).equals(type))

@@ -149,9 +149,8 @@ final class HttpCheck {
         try (Socket plain = new Socket()) {
             plain.connect(new InetSocketAddress(target.host(), target.port()), left(deadline));
             plain.setSoTimeout(left(deadline));
-            try (Socket socket = target.tls()
-                    ? unverifiedTls().createSocket(plain, target.host(), target.port(), true)
-                    : plain) {
+            try (Socket socket =
+                    target.tls() ? unverifiedTls().createSocket(plain, target.host(), target.port(), true) : plain) {
                 request(target).writeTo(socket.getOutputStream());
                 return answer(new BufferedInputStream(untilDeadline(socket), 1024));
             }

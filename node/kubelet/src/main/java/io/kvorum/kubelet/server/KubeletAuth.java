@@ -92,18 +92,29 @@ final class KubeletAuth {
     }
 
     private Optional<Caller> holder(String token, ClientKey source) {
-        return review(source, callers, Sha256.hex(token), () -> reviews.whoHas(token), caller -> caller.isPresent() ? KNOWN : REFUSED)
+        return review(
+                        source,
+                        callers,
+                        Sha256.hex(token),
+                        () -> reviews.whoHas(token),
+                        caller -> caller.isPresent() ? KNOWN : REFUSED)
                 .flatMap(caller -> caller);
     }
 
     private boolean may(Right right) {
         ClientKey client = ClientKey.ofUser(right.caller().user());
-        return review(client, rights, right, () -> reviews.mayUse(right.caller(), right.verb(), right.subresource()), isAllowed -> isAllowed ? ALLOWED : REFUSED)
+        return review(
+                        client,
+                        rights,
+                        right,
+                        () -> reviews.mayUse(right.caller(), right.verb(), right.subresource()),
+                        isAllowed -> isAllowed ? ALLOWED : REFUSED)
                 .orElse(false);
     }
 
     /** Returns a cached result, or requests one from the API server; empty if that fails, so that access is denied. */
-    private <K, V> Optional<V> review(ClientKey client, ExpiringCache<K, V> cache, K key, Supplier<V> request, Function<V, Duration> lifetime) {
+    private <K, V> Optional<V> review(
+            ClientKey client, ExpiringCache<K, V> cache, K key, Supplier<V> request, Function<V, Duration> lifetime) {
         // Another request may have filled the cache while this one waited for its turn.
         Supplier<V> load = () -> cache.find(key).orElseGet(() -> {
             V result = request.get();
