@@ -22,7 +22,7 @@ public record ControlPlaneAccess(
     public static final ControlPlaneAccess NONE = new ControlPlaneAccess(List.of(), List.of(), List.of());
 
     /** A load balancer in front of the servers may use this port, which on the nodes belongs to the ingress controller. */
-    static final int HTTPS = 443;
+    private static final int HTTPS = 443;
 
     private static final Set<Integer> FIXED_TCP_PORTS =
             Set.of(2379, 2380, 2381, 6444, 9345, 10010, 10248, 10249, 10250, 10256, 10257, 10259);

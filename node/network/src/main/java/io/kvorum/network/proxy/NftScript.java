@@ -45,10 +45,6 @@ final class NftScript {
 
     private NftScript() {}
 
-    static List<String> maps() {
-        return List.copyOf(KEYS.keySet());
-    }
-
     /** A script that replaces any existing table. */
     static String whole(NftTable table) {
         return ruleset(table).whole();

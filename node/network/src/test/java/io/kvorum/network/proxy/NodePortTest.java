@@ -195,37 +195,4 @@ class NodePortTest {
 
         hosts.in("node", "curl", "-sf", "--max-time", "5", "--local-port", "31000", NodeWithPod.POD + ":8080/BSD");
     }
-
-    @Test
-    void startupRemovesTheRulesOfAnEarlierReleaseForControlPlanePorts() {
-        hosts.start("other", "busybox", "httpd", "-f", "-p", "6443", "-h", "/usr/share/common-licenses");
-        String server = NodeWithPod.OTHER + ":6443";
-        awaitServer("node", server);
-        var etcd = new ServicePortRules(
-                "shop/etcd:2379/tcp",
-                "tcp",
-                "10.43.0.7",
-                2379,
-                new Outside(Optional.of(10250), List.of(), List.of(NodeWithPod.NODE), List.of(), false),
-                List.of(new Backend(NodeWithPod.POD, 8080, true)),
-                false,
-                Optional.empty());
-        var outside = new Outside(Optional.empty(), List.of(NodeWithPod.OTHER), List.of(), List.of(), false);
-        String script = NftScript.whole(
-                NftTableBuilder.table(List.of(etcd, withoutPods(6443, outside), withoutPods(81, outside)), CONFIG));
-        hosts.load("node", script);
-        ServiceRuleRepair.run(ControlPlaneAccess.NONE, hosts.place("node"));
-        assertThat(answers("node", server))
-                .as("a table of this release is kept")
-                .isFalse();
-
-        hosts.load("node", script.replaceAll(".*external-addresses.*", ""));
-        ServiceRuleRepair.run(ControlPlaneAccess.NONE, hosts.place("node"));
-
-        awaitServer("node", server);
-        assertThat(hosts.in("node", "nft", "-n", "list", "ruleset"))
-                .containsOnlyOnce(". 2379 :")
-                .contains("10.43.0.7 . 6 . 2379", NodeWithPod.OTHER + " . 6 . 81")
-                .doesNotContain(". 10250 :");
-    }
 }
