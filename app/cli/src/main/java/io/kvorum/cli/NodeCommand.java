@@ -123,8 +123,8 @@ final class NodeCommand implements Runnable {
         if (!result.unboundAgents().isEmpty()) {
             out.print("""
 
-                    Warning: kube-proxy and k3s-controller certificates from K3s or an earlier release name no node. They can list
-                    Nodes, pods and Services, and are now accepted only from the addresses of these agents. If the revoked host can
+                    Warning: kube-proxy and k3s-controller certificates of some agents, such as those of K3s, name no node. They can
+                    list Nodes, pods and Services, and are now accepted only from the addresses of these agents. If the revoked host can
                     use one of these addresses, for example through NAT, upgrade the agents there and restart them once more:
                     """);
             result.unboundAgents().forEach((address, agent) -> out.printf("  %s (%s)%n", address, agent));
