@@ -2,6 +2,7 @@ package io.kvorum.drbd;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.ChecksummedFile;
+import io.kvorum.files.DataMount;
 import io.kvorum.files.Directories;
 import io.kvorum.model.Sha256;
 import io.kvorum.replication.Arbiter;
@@ -59,6 +60,7 @@ record CopyDirectory(Path root, String volume, String id) {
     boolean save(ReplicatedVolume state, Arbiter.@Nullable Signature signature, boolean isRetry) {
         try {
             if (Files.notExists(path())) {
+                DataMount.OF_HOST.require(root);
                 Directories.createPrivate(path());
                 Directories.sync(root);
             }
