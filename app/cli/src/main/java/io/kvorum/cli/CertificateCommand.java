@@ -1,5 +1,6 @@
 package io.kvorum.cli;
 
+import io.kvorum.cli.options.CommandGroup;
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.cli.options.OutputFormat;
 import io.kvorum.files.Directories;
@@ -41,15 +42,7 @@ import tools.jackson.databind.node.ObjectNode;
             CertificateRotateCaCommand.class,
             CertificateTrustCommand.class
         })
-final class CertificateCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
-
+final class CertificateCommand extends CommandGroup {
     /** Flags shared by {@code check} and {@code rotate}. */
     static final class Choice {
         @Option(

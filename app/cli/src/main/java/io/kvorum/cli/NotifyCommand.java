@@ -1,5 +1,6 @@
 package io.kvorum.cli;
 
+import io.kvorum.cli.options.CommandGroup;
 import io.kvorum.cli.site.ServerFlags;
 import io.kvorum.model.OperatorError;
 import io.kvorum.notifications.NotificationService;
@@ -19,15 +20,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "Test notifications.",
         subcommands = NotifyCommand.SendTest.class)
-final class NotifyCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
-
+final class NotifyCommand extends CommandGroup {
     /** The server sends the test, so that it uses the service's flags and proxy variables. */
     @Command(
             name = "test",

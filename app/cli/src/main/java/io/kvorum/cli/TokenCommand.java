@@ -2,6 +2,7 @@ package io.kvorum.cli;
 
 import io.kvorum.certificates.BootstrapToken;
 import io.kvorum.certificates.TokenClient;
+import io.kvorum.cli.options.CommandGroup;
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.cli.options.OutputFormat;
 import io.kvorum.model.GoDuration;
@@ -36,18 +37,10 @@ import tools.jackson.databind.node.ObjectNode;
             "Servers can join only with the server token, which is in /var/lib/rancher/k3s/server/token on "
                     + "each server."
         })
-final class TokenCommand implements Runnable {
+final class TokenCommand extends CommandGroup {
     /** The subcommands. */
     static final List<Class<?>> BELOW =
             List.of(Create.class, Delete.class, Generate.class, Listing.class, Rotate.class);
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
 
     /** Flags that locate the server. */
     static final class Where {

@@ -1,6 +1,7 @@
 package io.kvorum.cli.backup;
 
 import io.kvorum.backups.restore.RestoreOrder;
+import io.kvorum.cli.options.CommandGroup;
 import io.kvorum.cli.snapshot.SnapshotS3Flags;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,10 +9,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** {@code backup}: backs up and restores the whole site. */
@@ -34,15 +33,7 @@ import tools.jackson.databind.JsonNode;
             BackupCommand.ConfirmToken.class,
             BackupCommand.ConfirmLoss.class
         })
-public final class BackupCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
-
+public final class BackupCommand extends CommandGroup {
     @Command(name = "save", mixinStandardHelpOptions = true, description = "Save a backup to each target.")
     static final class Save implements Callable<Integer> {
         @Mixin

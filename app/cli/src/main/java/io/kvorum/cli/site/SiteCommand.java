@@ -1,5 +1,6 @@
 package io.kvorum.cli.site;
 
+import io.kvorum.cli.options.CommandGroup;
 import io.kvorum.cli.options.OutputFormat;
 import io.kvorum.cli.options.TextTable;
 import io.kvorum.http.client.ServerRequest;
@@ -25,15 +26,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "Show and change the settings of all servers, or list the sites in a backup target.",
         subcommands = {SiteCommand.Get.class, SiteCommand.Assign.class, SiteListCommand.class})
-public final class SiteCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
-
+public final class SiteCommand extends CommandGroup {
     @Command(
             name = "get",
             mixinStandardHelpOptions = true,

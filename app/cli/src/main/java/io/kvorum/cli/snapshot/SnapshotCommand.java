@@ -1,9 +1,8 @@
 package io.kvorum.cli.snapshot;
 
+import io.kvorum.cli.options.CommandGroup;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code etcd-snapshot}: backs up and restores the datastore. */
 @Command(
@@ -17,7 +16,7 @@ import picocli.CommandLine.Spec;
             "  k3s server --cluster-reset --cluster-reset-restore-path=NAME",
             "The command prints the next steps when it finishes."
         })
-public final class SnapshotCommand implements Runnable {
+public final class SnapshotCommand extends CommandGroup {
     /** The subcommands. */
     public static final List<Class<?>> BELOW = List.of(
             SnapshotSaveCommand.class,
@@ -28,12 +27,4 @@ public final class SnapshotCommand implements Runnable {
             SnapshotShowCommand.class,
             SnapshotDiffCommand.class,
             SnapshotRestoreCommand.class);
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
 }

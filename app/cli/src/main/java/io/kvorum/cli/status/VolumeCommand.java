@@ -1,5 +1,6 @@
 package io.kvorum.cli.status;
 
+import io.kvorum.cli.options.CommandGroup;
 import io.kvorum.cli.options.NodeSettings;
 import io.kvorum.cli.options.OutputFormat;
 import io.kvorum.cli.options.TextTable;
@@ -38,16 +39,8 @@ import tools.jackson.databind.JsonNode;
             VolumeCommand.Migrate.class,
             VolumeCommand.CheckHost.class
         })
-public final class VolumeCommand implements Runnable {
+public final class VolumeCommand extends CommandGroup {
     private static final String CLAIM = "The claim as NAMESPACE/NAME, or its PersistentVolume";
-
-    @Spec
-    private CommandSpec spec;
-
-    @Override
-    public void run() {
-        spec.commandLine().usage(spec.commandLine().getOut());
-    }
 
     /** The options of all subcommands. */
     abstract static class Operation implements Callable<Integer> {

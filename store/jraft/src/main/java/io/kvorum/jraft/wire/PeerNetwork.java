@@ -98,10 +98,6 @@ public final class PeerNetwork implements AutoCloseable {
         return addresses;
     }
 
-    StoredClusterId cluster() {
-        return cluster;
-    }
-
     public MemberInstances instances() {
         return instances;
     }
