@@ -65,18 +65,11 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <systemPropertyVariables>
-            <torture.seed>${torture.seed}</torture.seed>
-          </systemPropertyVariables>
           <redirectTestOutputToFile>false</redirectTestOutputToFile>
         </configuration>
       </plugin>
     </plugins>
   </build>
-
-  <properties>
-    <torture.seed/>
-  </properties>
 
   <profiles>
     <profile>
