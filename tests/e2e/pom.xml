@@ -100,6 +100,9 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <includes>
+            <include>${e2e.classes}</include>
+          </includes>
           <groups>${e2e.groups}</groups>
           <excludedGroups>${e2e.excluded}</excludedGroups>
           <redirectTestOutputToFile>${e2e.quiet}</redirectTestOutputToFile>
@@ -128,6 +131,8 @@
   </build>
 
   <properties>
+    <!-- Unlike -Dtest, which overrides it, this selects among the classes of this module only. -->
+    <e2e.classes>**/*Test</e2e.classes>
     <e2e.groups/>
     <!-- The long suites: ./dev test runs them. -->
     <e2e.excluded>backup | damage | disks | ha | isolation | languages | logs | pages | power | programs | runbook | settings | shapes | thorough | traefik | unattended | volumes</e2e.excluded>

@@ -6,6 +6,7 @@ import io.kvorum.e2e.fixture.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -135,8 +136,35 @@ final class CheckScriptTest extends ScriptFixture {
         assertThat(run("./check").expectSuccess())
                 .contains("7 s  low.LowTest", "omitted: slow tests")
                 .containsPattern("\\d:\\d\\d  quick tests");
-        assertThat(runs()).anyMatch(words -> words.contains("-DexcludedGroups=slow"));
-        assertThat(runs().getLast()).contains("ThreeServersTest");
+        assertThat(runs()).hasSize(2);
+        assertThat(runs().getLast())
+                .contains("-DexcludedGroups=slow", "-pl !:dist ")
+                .containsPattern("-De2e.classes=\\S*scripts\\S*ThreeServersTest ")
+                .doesNotContain("-Dtest=");
+    }
+
+    @Test
+    void onlyTheQuickTierLimitsTheFormatterToChangedFilesAndOmitsTheBillOfMaterials() throws IOException {
+        commit();
+        run("./check").expectSuccess();
+        assertThat("/tree/base/low/src/main/java/low/Old.java").matches(formattedFiles());
+
+        run("rm runs && mkdir tests/upgrade && git rev-parse HEAD >tests/upgrade/release").expectSuccess();
+        write("base/low/src/main/java/low/New.java", "");
+        write("app/top/src/test/java/top/NewTest.java", "");
+        run("./check").expectSuccess();
+        assertThat(List.of("/tree/base/low/src/main/java/low/New.java", "/tree/app/top/src/test/java/top/NewTest.java"))
+                .allMatch(Pattern.compile(formattedFiles()).asMatchPredicate());
+        assertThat("/tree/base/low/src/main/java/low/Old.java").doesNotMatch(formattedFiles());
+
+        run("rm runs && ./check --full").expectSuccess();
+        assertThat(runs().getFirst())
+                .contains("spotless:check package")
+                .doesNotContain("spotlessFiles", "bom.skip", "-Dquick");
+    }
+
+    private String formattedFiles() throws IOException {
+        return runs().getFirst().replaceFirst(".* -DspotlessFiles=(\\S+) .*", "$1");
     }
 
     @Test
