@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.function.DoublePredicate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that a client is served while others hold all that they can get. The request timeout is too long to free anything. */
 @Timeout(120)
+@Tag("slow")
 class ClientSharesTest {
     private static final String ACCOUNTS = "system:serviceaccounts";
     private static final String SMALL = "/api/v1/namespaces/default/configmaps";

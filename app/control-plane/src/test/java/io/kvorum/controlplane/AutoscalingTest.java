@@ -19,12 +19,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a HorizontalPodAutoscaler with a complete control plane and a fake metrics server. */
 @Timeout(180)
+@Tag("slow")
 class AutoscalingTest {
     private static final Map<String, String> LABELS = Map.of("app", "web");
 

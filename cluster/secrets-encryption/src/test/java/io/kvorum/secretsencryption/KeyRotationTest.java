@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
+@Tag("slow")
 class KeyRotationTest {
     private static final String FIRST = "AES-CBC aescbckey";
     private static final String SECOND = "AES-CBC aescbckey-2026-03-01T12:00:00Z";

@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Repeatedly kills a child process with SIGKILL while it writes and reports its commits. */
+@Tag("slow")
 class KillTest {
     private static final int ROUNDS = Boolean.getBoolean("thorough") ? 4 : 2;
 

@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a member whose thread pools are saturated. */
+@Tag("slow")
 class BurstTest {
     private static final int MAX_BYTES = 1000;
     private static final int MORE_THAN_THERE_ARE_THREADS = 64;

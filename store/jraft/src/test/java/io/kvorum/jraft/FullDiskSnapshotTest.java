@@ -13,10 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a member that must receive the leader's snapshot on a small disk. */
+@Tag("slow")
 class FullDiskSnapshotTest {
     @TempDir
     Path directory;

@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a child process with the log of one of three members on a small, privately mounted file system. */
+@Tag("slow")
 class FullDiskTest {
     @TempDir
     Path directory;

@@ -33,10 +33,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how JRaft receives entries over real connections at a slow follower. */
+@Tag("slow")
 class ReceivedEntriesTest {
     private static final Duration SOON = Duration.ofSeconds(10);
     /** The number of batches that a leader has in flight. */

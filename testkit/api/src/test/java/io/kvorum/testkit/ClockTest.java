@@ -8,10 +8,12 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each wait is for something that takes longer than the wait's timeout in real time. */
 @KvorumTest(cluster = KvorumTest.Cluster.PER_TEST)
+@Tag("slow")
 class ClockTest {
     KubernetesClient client;
     Kvorum kvorum;

@@ -15,11 +15,13 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @KvorumTest(cluster = KvorumTest.Cluster.PER_CLASS)
+@Tag("slow")
 class FaultsTest {
     static KubernetesClient ofClass;
     KubernetesClient client;

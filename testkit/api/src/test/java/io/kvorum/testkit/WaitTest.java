@@ -9,11 +9,13 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @KvorumTest(manifests = "classpath:generated")
+@Tag("slow")
 class WaitTest {
     static KubernetesClient ofClass;
     KubernetesClient client;

@@ -8,10 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @KvorumTest(cluster = KvorumTest.Cluster.PER_TEST)
+@Tag("slow")
 class WebhooksTest {
     private static final Pattern UID = Pattern.compile("\"uid\":\"([^\"]+)\"");
 

@@ -10,12 +10,14 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 // Only the methods are concurrent: a concurrent class would change the default kubeconfig while other classes run.
 @KvorumTest(nodes = 3)
+@Tag("slow")
 class WorkloadsTest {
     KubernetesClient client;
     Kvorum kvorum;

@@ -27,11 +27,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Any client input is either accepted or rejected with a 4xx Status. */
+@Tag("slow")
 class ApiInputFuzzTest {
     private static final Kinds KINDS = BuiltInKinds.load();
     private static final ResourceType PODS =

@@ -10,11 +10,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Overlays of two nodes on two network namespaces, with real packets. */
+@Tag("slow")
 class NodeOverlayTest {
     private static final String A_CIDR = "10.42.0.0/24";
     private static final String B_CIDR = "10.42.1.0/24";

@@ -18,9 +18,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the kernel's rules after an incremental change equal those after a full load. */
+@Tag("slow")
 class PolicyChangesTest {
     private static final List<String> RULES = List.of(
             "{from: [{podSelector: {matchLabels: {app: a}}}]}",

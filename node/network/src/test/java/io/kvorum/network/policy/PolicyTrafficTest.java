@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * ports 8080, named web, and 9090, named metrics.
  */
 @Execution(ExecutionMode.SAME_THREAD)
+@Tag("slow")
 class PolicyTrafficTest {
     private static final String FRONT = "10.42.0.6";
     private static final String MONITOR = "10.42.0.7";

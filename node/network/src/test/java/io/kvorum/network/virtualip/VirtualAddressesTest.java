@@ -13,9 +13,11 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node and its neighbour, each in a network namespace. */
+@Tag("slow")
 class VirtualAddressesTest {
     private static final Duration DEADLINE = Duration.ofSeconds(20);
     private static final String IPV4 = "192.0.2.100";

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a process at random while it saves and prunes: every listed snapshot must be complete, and no other file may remain. */
+@Tag("slow")
 class KillTest {
     private static final int ROUNDS = Boolean.getBoolean("thorough") ? 6 : 2;
 

@@ -11,10 +11,12 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a snapshot with flipped or truncated bytes is either rejected or equal to what was saved. */
+@Tag("slow")
 class SnapshotFuzzTest {
     private static final int ROUNDS = 600 * Integer.getInteger("fuzz.scale", 1);
     private static final int TRAILER = 32;

@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code ./quickstart} and the scripts of {@code dist}, with fakes for Maven, images and programs. */
+@Tag("slow")
 final class BuildScriptsTest extends ScriptFixture {
     private static final String QUICKSTART = "KVORUM_SKIP_BUILD=true ./quickstart one";
 

@@ -8,9 +8,11 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the tiers of {@code ./check} and {@code ./dev test} in a tree of four modules, with a fake Maven. */
+@Tag("slow")
 final class CheckScriptTest extends ScriptFixture {
     private static final String MAVEN = """
             echo "$*" >>runs

@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the tiers and the results of {@code ./dev test} with fake suites. */
+@Tag("slow")
 final class LongSuitesScriptTest extends ScriptFixture {
     @BeforeEach
     void createTree() throws IOException {

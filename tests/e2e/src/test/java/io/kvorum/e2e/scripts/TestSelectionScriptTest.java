@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which commands {@code ./dev test} derives from the table and from its options. */
+@Tag("slow")
 final class TestSelectionScriptTest extends ScriptFixture {
     @BeforeEach
     void createTree() throws IOException {
