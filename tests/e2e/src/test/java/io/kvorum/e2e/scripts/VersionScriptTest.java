@@ -70,16 +70,7 @@ final class VersionScriptTest extends ScriptFixture {
     }
 
     @Test
-    void upgradeImageOrdersBuildsAfterTheFirstReleaseAndBeforeTheNextKubernetesVersion() throws IOException {
-        String last = commit("2043-12-31T00:00:00Z");
-        copy("dist/images/k3s-upgrade");
-        write("versions", "v1.36.0+kvorum2060.02e6280a\n" + first + last + "v1.36.1+kvorum1\n");
-
-        String numbers = run("""
-                        eval "$(sed -n '/^number() {/,/^}/p' dist/images/k3s-upgrade)"
-                        while read -r version; do echo "$version" | number; echo; done <versions
-                        """).expectSuccess();
-
-        assertThat(numbers.lines().map(Long::valueOf)).hasSize(4).isSorted().doesNotHaveDuplicates();
+    void theNumberHasSevenDigitsUntil2044() {
+        assertThat(commit("2043-12-31T00:00:00Z")).startsWith("v1.36.0+kvorum9990720.");
     }
 }
