@@ -151,7 +151,8 @@ final class CheckScriptTest extends ScriptFixture {
         run("./check").expectSuccess();
         assertThat("/tree/base/low/src/main/java/low/Old.java").matches(formattedFiles());
 
-        run("rm runs && mkdir tests/upgrade && git rev-parse HEAD >tests/upgrade/release").expectSuccess();
+        run("rm runs && mkdir tests/upgrade && git rev-parse HEAD >tests/upgrade/release")
+                .expectSuccess();
         write("base/low/src/main/java/low/New.java", "");
         write("app/top/src/test/java/top/NewTest.java", "");
         run("./check").expectSuccess();

@@ -60,6 +60,9 @@ abstract class ScriptFixture {
         return new Shell()
                 .with("PATH", root.resolve("programs") + ":" + System.getenv("PATH"))
                 .with("CI", "false")
+                .with("KVORUM_DISTRIBUTION", "")
+                .with("KVORUM_SKIP_BUILD", "")
+                .with("KVORUM_TRAINING", "")
                 .run(LIMIT, List.of("sh", "-c", "cd \"$0\" && " + command, root.toString()));
     }
 }
