@@ -121,6 +121,11 @@ public final class DatastoreMigration {
         AtomicFile.write(restoring.resolve(MARK), file.toString(), "rw-------");
     }
 
+    /** True if a migration or restore was interrupted before it renamed the SQLite file. */
+    static boolean isFileDue(Path serverDirectory) {
+        return Files.exists(StoreOrigin.storeDirectory(serverDirectory).resolve(MARK));
+    }
+
     /**
      * Renames the SQLite file together with its journal files, which hold the latest changes or the undo data of an interrupted
      * transaction.

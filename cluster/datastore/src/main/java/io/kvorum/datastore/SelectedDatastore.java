@@ -1,5 +1,6 @@
 package io.kvorum.datastore;
 
+import io.kvorum.datastore.migration.SecondCluster;
 import io.kvorum.externaletcd.ExternalEtcd;
 import io.kvorum.externaletcd.ExternalEtcdConfig;
 import io.kvorum.membership.KnownServersFile;
@@ -55,6 +56,9 @@ public record SelectedDatastore(
         Path server = config.serverDirectory();
         boolean isNamed = !config.flags().endpoint().isEmpty();
         if (hasEtcd(server)) {
+            if (!DatastoreMigration.isFileDue(server)) {
+                SecondCluster.reject(server);
+            }
             if (isNamed) {
                 LOG.atWarn()
                         .addKeyValue("folder", StoreOrigin.storeDirectory(server))

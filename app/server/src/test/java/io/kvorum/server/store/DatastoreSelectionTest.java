@@ -113,6 +113,17 @@ class DatastoreSelectionTest {
     }
 
     @Test
+    void etcdAlongsideASqliteClusterIsRejectedUnlessMigratedFromIt() throws IOException {
+        write("db/state.db");
+        write("db/server/cluster-id");
+        write("db/etcd/member/wal/log");
+        assertThatThrownBy(this::chosen).hasMessageContainingAll("two clusters", "state.db", "db/etcd");
+
+        write("db/etcd/moved");
+        assertThat(chosen()).isEmpty();
+    }
+
+    @Test
     void unknownEndpointIsRejectedWithoutShowingItsPassword() {
         assertThatThrownBy(() -> chosen("--datastore-endpoint=postgras://user:pass@db/k3s"))
                 .isInstanceOf(ConfigurationProblems.class)
