@@ -10,7 +10,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Tells a {@code failurePolicy: reinstall} that a user wrote from the one that the CRDs of K3s and of release 1.1 fill in, and removes the
+ * Tells a {@code failurePolicy: reinstall} that a user wrote from the one that the CRDs of K3s and of data formats up to format 5 (release 1.1.0)
+ * fill in, and removes the
  * latter from HelmCharts. Managed fields show the difference for applied objects. For other clients they do not, so the value counts only
  * if it was written after the HelmChart was seen without the default. An annotation records that. Thread-safe.
  */
