@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ArrayNode;
  */
 record MovedStoragePath(String node, String path) {
     /** The annotation with {@code NODE:PATH}. */
-    private static final String ORIGIN = "kvorum.io/storage-path-origin";
+    static final String ORIGIN = "kvorum.io/storage-path-origin";
 
     ConfigMap update(ConfigMap config) {
         if (!isInDataDirectory(path)) {

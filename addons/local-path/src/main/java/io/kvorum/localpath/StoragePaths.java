@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** The storage paths of each node, read from the user-editable ConfigMap. Thread-safe. */
 final class StoragePaths {
     static final ObjectKey CONFIG = LocalPathConfig.KEY;
-    private static final String OTHER_NODES = "DEFAULT_PATH_FOR_NON_LISTED_NODES";
+    static final String OTHER_NODES = "DEFAULT_PATH_FOR_NON_LISTED_NODES";
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final ObjectApi api;
@@ -160,20 +160,34 @@ final class StoragePaths {
         return Optional.empty();
     }
 
-    /** K3s's initial ConfigMap. */
-    ConfigMap first() {
+    /** Returns the paths for new volumes on nodes without their own entry. */
+    static List<String> defaults(JsonNode config, String preset) {
+        String shared = field(config, "sharedFileSystemPath").asString("");
+        List<String> paths = shared.isEmpty()
+                ? paths(field(config, "nodePathMap"), OTHER_NODES).orElse(List.of(preset))
+                : List.of(shared);
+        return paths.stream().map(path -> path.replaceFirst("/$", "")).toList();
+    }
+
+    /** Returns a configuration with one path for all nodes. */
+    static ObjectNode withDefault(String path) {
         ObjectNode config = JSON.createObjectNode();
         config.putArray("nodePathMap")
                 .addObject()
                 .put("node", OTHER_NODES)
                 .putArray("paths")
-                .add(preset);
+                .add(path);
+        return config;
+    }
+
+    /** K3s's initial ConfigMap. */
+    ConfigMap first() {
         return new ConfigMapBuilder()
                 .withNewMetadata()
                 .withNamespace(CONFIG.namespace())
                 .withName(CONFIG.name())
                 .endMetadata()
-                .addToData(LocalPathConfig.FILE, config.toPrettyString())
+                .addToData(LocalPathConfig.FILE, withDefault(preset).toPrettyString())
                 .build();
     }
 }

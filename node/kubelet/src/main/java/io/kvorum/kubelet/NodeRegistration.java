@@ -1,6 +1,7 @@
 package io.kvorum.kubelet;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.kvorum.client.ObjectApi;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.csi.VolumesInUse;
 import io.kvorum.kubelet.fibrechannel.FibreChannelDisksInUse;
@@ -8,7 +9,10 @@ import io.kvorum.kubelet.iscsi.IscsiDisksInUse;
 import io.kvorum.kubelet.node.NodeHealthCheck;
 import io.kvorum.kubelet.node.NodeStatusReporter;
 import io.kvorum.kubelet.node.RecentValue;
+import io.kvorum.kubelet.node.RegisteredSettings;
+import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.TaskRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -17,6 +21,7 @@ import java.util.stream.Stream;
 /** The kubelet's component that registers the Node, renews its lease and reports its status. One owner starts and closes it. */
 final class NodeRegistration implements AutoCloseable {
     private final KubeletConfig config;
+    private final ObjectApi api;
     private final Supplier<Optional<Node>> cachedNode;
     private final RecentValue<List<String>> recentVolumes = new RecentValue<>(System::nanoTime);
     private final NodeHealthCheck healthCheck;
@@ -25,6 +30,7 @@ final class NodeRegistration implements AutoCloseable {
     /** @param obstacle a further reason why the node is not Ready */
     NodeRegistration(KubeletContext context, TaskRegistry tasks, Supplier<Optional<String>> obstacle) {
         this.config = context.config();
+        this.api = context.api();
         this.cachedNode = context.cachedNode();
         this.healthCheck = new NodeHealthCheck(
                 context.runtime().cri(),
@@ -41,6 +47,16 @@ final class NodeRegistration implements AutoCloseable {
 
     void start() {
         statusReporter.start();
+    }
+
+    void addChecksTo(NodeMonitor monitor) {
+        var settings = RegisteredSettings.of(config.identity());
+        // the delay lets the registration set the labels
+        monitor.measure(NodeMonitor.Schedule.every(Duration.ofMinutes(1)).after(Duration.ofSeconds(10)), () -> {
+            Optional<Node> node =
+                    cachedNode.get().filter(_ -> !statusReporter.nodeUid().isEmpty());
+            return node.isPresent() ? settings.check(node.get(), api) : List.of();
+        });
     }
 
     /** Blocks until the Node exists with its first status. */

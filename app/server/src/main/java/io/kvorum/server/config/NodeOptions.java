@@ -127,6 +127,7 @@ public final class NodeOptions {
             .help("Configuration file for private registries and mirrors");
     static final Option<String> SYSTEM_DEFAULT_REGISTRY = RUNTIME.flag("system-default-registry", STRING)
             .variable("K3S_SYSTEM_DEFAULT_REGISTRY")
+            .onAgent(Option.Support.IGNORED)
             .help("Registry to pull the Helm job image from");
     static final Option<Path> IMAGE_CREDENTIAL_PROVIDER_BIN_DIR = RUNTIME.flag(
                     "image-credential-provider-bin-dir", PATH)

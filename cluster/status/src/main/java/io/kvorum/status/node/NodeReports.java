@@ -40,11 +40,18 @@ public final class NodeReports {
         byNode.forEach((node, problems) -> problems.stream()
                 .filter(problem -> !hasOtherCause(node, problem))
                 .forEach(problem -> byKind.computeIfAbsent(problem.kind(), _ -> new TreeMap<>())
-                        .putIfAbsent(node, problem)));
+                        .merge(node, problem, NodeReports::combined)));
         List<HealthProblem> problems = new ArrayList<>();
         byKind.forEach((kind, reports) -> problems.addAll(
                 kind.scope() == ProblemScope.SHARED ? List.of(merged(reports)) : separate(kind, reports)));
         return problems;
+    }
+
+    /** Each unapplied setting has its own remedy. Of other kinds, a node's first report counts. */
+    private static NodeProblem combined(NodeProblem first, NodeProblem next) {
+        return first.kind() == ProblemKind.SETTING_NOT_APPLIED
+                ? new NodeProblem(first.kind(), first.detail() + ", and " + next.detail())
+                : first;
     }
 
     private boolean hasOtherCause(String node, NodeProblem problem) {

@@ -62,6 +62,9 @@ final class NodeObjectBuilder {
                 .withName(config.identity().name())
                 .withLabels(labels())
                 .withAnnotations(annotations())
+                .addToAnnotations(
+                        RegisteredSettings.ANNOTATION,
+                        RegisteredSettings.of(config.identity()).annotation())
                 .endMetadata()
                 .withNewSpec()
                 .withProviderID(providerId().orElse(null))

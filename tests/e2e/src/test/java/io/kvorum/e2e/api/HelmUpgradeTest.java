@@ -44,7 +44,8 @@ class HelmUpgradeTest {
         awaitRevision("4 failed");
         assertThat(uid()).isEqualTo(uid);
 
-        server.kubectl("patch", "helmchart", "till", "--type=merge", "-p", "{\"spec\":{\"failurePolicy\":\"reinstall\"}}");
+        server.kubectl(
+                "patch", "helmchart", "till", "--type=merge", "-p", "{\"spec\":{\"failurePolicy\":\"reinstall\"}}");
         awaitRevision("1 deployed");
         assertThat(uid()).isNotEqualTo(uid);
     }
@@ -66,7 +67,9 @@ class HelmUpgradeTest {
                 data: {value: %s}
                 """.formatted(value, fixed));
         Path archive = directory.resolve("till.tgz");
-        server.shell().run(LIMIT, List.of("tar", "-czf", archive.toString(), "-C", directory.toString(), "till")).expectSuccess();
+        server.shell()
+                .run(LIMIT, List.of("tar", "-czf", archive.toString(), "-C", directory.toString(), "till"))
+                .expectSuccess();
         server.apply("""
                 apiVersion: helm.cattle.io/v1
                 kind: HelmChart
@@ -84,7 +87,8 @@ class HelmUpgradeTest {
         Await.until(
                 "the revision " + revisionAndStatus,
                 LIMIT,
-                () -> server.kubectl("get", "secrets", "-l", "owner=helm", "-o", format).contains(revisionAndStatus),
+                () -> server.kubectl("get", "secrets", "-l", "owner=helm", "-o", format)
+                        .contains(revisionAndStatus),
                 () -> server.tryKubectl("logs", "job/helm-install-till").out());
     }
 }
