@@ -40,7 +40,7 @@ record StartupWaits(ServerStore store, Runnable stopCheck) {
     void awaitRunningPods(@Nullable Kubelet kubelet) throws InterruptedException {
         if (kubelet != null
                 && !await(KUBELET_LIMIT, limit -> store.isMigrationPending() || kubelet.awaitRunningPods(limit))) {
-            LOG.atWarn().addKeyValue("waited", KUBELET_LIMIT).log("the kubelet is not ready to run pods yet");
+            LOG.atWarn().addKeyValue("duration", KUBELET_LIMIT).log("the kubelet is not ready to run pods yet");
         }
     }
 

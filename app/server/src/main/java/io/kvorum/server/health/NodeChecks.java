@@ -9,6 +9,7 @@ import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.Pem;
 import io.kvorum.pki.PkiException;
 import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.host.DataDisks;
 import io.kvorum.server.host.HostRecord;
 import io.kvorum.status.node.HostMeasurements;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ public final class NodeChecks {
 
     public static NodeMonitor ofServer(ServerConfig config) {
         NodeMonitor monitor = ofHost(config.dataDir(), config.node());
+        DataDisks.addServerTo(monitor, config);
         if (DoctorSettings.storesData(config)) {
             HostMeasurements.addDatastoreTo(monitor, NodeFile.DB.in(config.dataDir()));
         }
