@@ -121,6 +121,7 @@ public final class Kubelet implements AutoCloseable {
 
     public void addChecksTo(NodeMonitor monitor) {
         network.checks().addTo(monitor);
+        registration.addChecksTo(monitor);
         monitor.measure(
                 NodeMonitor.Schedule.every(Duration.ofMinutes(1)),
                 () -> ImageAdvisories.of(context.runtime().cri()));

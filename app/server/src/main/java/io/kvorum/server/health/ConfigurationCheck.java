@@ -94,6 +94,11 @@ public final class ConfigurationCheck {
 
     private void checkServer(ServerConfig config) {
         findings.addAll(firewalls(FirewallOpenings.of(config)));
+        attempt(
+                "setting",
+                () -> new UnappliedSettings(config)
+                        .inFiles()
+                        .forEach(detail -> add(Result.WARNING, "setting", detail)));
         attempt("configuration", () -> config.controlPlane().rejectInvalidComponentArguments());
         attempt("configuration", () -> ApiSettings.of(config.controlPlane()));
         attempt("configuration", () -> ApiSettings.tls(config.apiserverArguments()));
