@@ -3,10 +3,9 @@ package io.kvorum.e2e.unattended;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.e2e.fixture.Await;
-import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Shell;
 import io.kvorum.e2e.fixture.SystemdHosts;
-import java.nio.file.Path;
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -18,10 +17,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Installs three servers and an agent with the previous release's script, and upgrades and rolls back as the guide describes. */
+/**
+ * Installs two servers, a witness and an agent with the previous release. Under load, an upgrade fails on the last node and returns, the
+ * next one succeeds, and the site is rolled back as the guide describes.
+ */
 @Tag("unattended")
 final class InstalledUpgradeTest {
     private static final List<String> NODES = List.of("h1", "h2", "h3", "h4");
+    private static final String WITNESS = "h3";
     private static final String AGENT = "h4";
     private static final String PODS =
             "kubectl get pods -o jsonpath='{.items[*].status.containerStatuses[*].containerID}'";
@@ -50,37 +53,34 @@ final class InstalledUpgradeTest {
     private final Set<String> acknowledged = new ConcurrentSkipListSet<>();
 
     @Test
-    void noWriteOrRequestIsLostAndEachReleaseRestoresTheOthersBackup() {
-        Path previous = previousRelease();
-        installSite(previous);
-        saveReceipt("before");
+    void noWriteOrRequestIsLostAndEachReleaseRestoresTheOthersBackup() throws IOException {
+        site.servers.remove(WITNESS);
+        try (var releases = new ReleaseServer(site.lab, hosts.releases())) {
+            String previous = releases.publishPrevious();
+            String current = site.run("cat %s/channels/stable".formatted(hosts.releases())).strip();
+            installSite(releases.url(), previous);
+            saveReceipt("before");
 
-        replaceRelease(hosts.releases(), NODES);
-        site.awaitHealthy();
-        restoreReceipt("before");
-        saveReceipt("after");
+            String failing = releases.publishFailingAs("agent");
+            underLoad(previous, () -> {
+                Shell.Outcome upgrade = upgrade("--version " + failing);
+                assertThat(upgrade.out()).contains("on " + AGENT, "the nodes run as before");
+            });
+            site.run("k3s status --acknowledge UpgradeFailed/" + failing);
+            awaitSettled();
 
-        replaceRelease(previous, NODES.reversed());
-        // A node must not take the older release, which reports no health, for a failed change.
-        NODES.forEach(host -> site.await(host, "ls /var/lib/rancher/k3s/rollback/*/trial || echo settled", "settled"));
-        assertAllRun(previous);
-        restoreReceipt("after");
+            underLoad(current, () -> upgrade("").expectSuccess());
+            awaitSettled();
+            restoreReceipt("before");
+            saveReceipt("after");
+
+            underLoad(previous, () -> NODES.reversed().forEach(host -> rollBack(host, previous)));
+            awaitSettled();
+            restoreReceipt("after");
+        }
     }
 
-    private static Path previousRelease() {
-        Path release = hosts.releases().resolve("previous");
-        String script = "[ -e \"$0/../release/install.sh\" ] || \"$0/../../release\"; cp -aL \"$0/../release\" \"$1\"";
-        new Shell()
-                .with("JAVA_HOME", System.getProperty("java.home"))
-                .run(
-                        UnattendedSite.LIMIT,
-                        List.of("sh", "-ec", script, Distribution.previous().toString(), release.toString()))
-                .expectSuccess();
-        return release;
-    }
-
-    /** The configuration is that of the guide of release 1.0.0. */
-    private void installSite(Path release) {
+    private void installSite(String url, String version) {
         for (String host : site.servers) {
             hosts.root(host, """
                 install -D -m 600 /dev/stdin /etc/rancher/k3s/config.yaml <<END
@@ -94,46 +94,54 @@ final class InstalledUpgradeTest {
         }
         for (String host : NODES) {
             hosts.root(host, "echo KVORUM_ROLLBACK_SECONDS=150 | tee /etc/default/k3s /etc/default/k3s-agent");
-            install(host, release);
+            String role = host.equals(AGENT) ? "agent" : host.equals(WITNESS) ? "server --witness" : "server";
+            String joining = host.equals("h1") ? "--cluster-init" : "--server " + site.lab.url("h1");
+            site.attempt(host, "GITHUB_URL=%s INSTALL_K3S_VERSION=%s sh %s/download/%2$s/k3s-install.sh %s %s --token %s"
+                            .formatted(url, version, hosts.releases(), role, joining, UnattendedSite.TOKEN))
+                    .expectSuccess();
+            awaitVersion(host, version);
         }
         site.deploy();
         site.run(TILL);
+        awaitSettled();
     }
 
-    private void install(String host, Path release) {
-        String role = host.equals(AGENT) ? "agent" : "server";
-        String joining = host.equals("h1") ? "--cluster-init" : "--server " + site.lab.url("h1");
-        site.attempt(
-                        host,
-                        "GITHUB_URL=%1$s sh %1$s/install.sh %2$s %3$s --token %4$s"
-                                .formatted(release, role, joining, UnattendedSite.TOKEN))
-                .expectSuccess();
-        site.await("h1", "kubectl get node %s | grep -w Ready".formatted(host), versionOf(release));
+    private Shell.Outcome upgrade(String flags) {
+        return hosts.tryRoot("h1", UnattendedSite.LIMIT.multipliedBy(3), "k3s upgrade " + flags);
     }
 
-    private static String versionOf(Path release) {
-        return hosts.root("h1", "cat %s/channels/stable".formatted(release)).strip();
+    /** Runs the current script without arguments. */
+    private void rollBack(String host, String version) {
+        site.attempt(host, "INSTALL_K3S_VERSION=%s sh %s/install.sh".formatted(version, hosts.releases())).expectSuccess();
+        awaitVersion(host, version);
+        int writes = acknowledged.size();
+        Await.until("further writes", UnattendedSite.LIMIT, () -> acknowledged.size() > writes + 5);
     }
 
-    private void replaceRelease(Path release, List<String> order) {
+    private void awaitVersion(String host, String version) {
+        site.await("h1", host.equals(WITNESS) ? "k3s status | grep -w witness" : "kubectl get node %s | grep -w Ready".formatted(host), version);
+    }
+
+    private void awaitSettled() {
+        NODES.forEach(host -> site.await(host, "cd /var/lib/rancher/k3s/rollback/k3s* && [ -e good ] && [ ! -e trial ] && echo settled", "settled"));
+        site.awaitHealthy();
+    }
+
+    /** @param version the one that all nodes run afterwards */
+    private void underLoad(String version, Runnable change) {
         String containers = site.run(PODS);
         List<String> failures;
         try (ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor()) {
             var _ = writer.scheduleWithFixedDelay(this::createSecret, 0, 500, TimeUnit.MILLISECONDS);
-            failures = site.failuresDuring(() -> order.forEach(host -> {
-                install(host, release);
-                int writes = acknowledged.size();
-                Await.until("further writes", UnattendedSite.LIMIT, () -> acknowledged.size() > writes + 5);
-            }));
+            failures = site.failuresDuring(change);
         }
         System.out.printf("%d writes; failed requests: %s%n", acknowledged.size(), failures);
-        assertAllRun(release);
+        NODES.forEach(host -> awaitVersion(host, version));
         for (String host : site.servers) {
             assertThat(hosts.kubectl(host, "get secrets -o name").lines()).containsAll(acknowledged);
         }
         assertThat(site.run(PODS)).isEqualTo(containers);
-        // Release 1.0.0 hands the virtual IP over when it stops, which resets the open connections.
-        assertThat(failures).hasSizeLessThanOrEqualTo(site.servers.size());
+        assertThat(failures).isEmpty();
     }
 
     private void createSecret() {
@@ -144,12 +152,6 @@ final class InstalledUpgradeTest {
                 == 0) {
             acknowledged.add("secret/s" + number);
         }
-    }
-
-    private void assertAllRun(Path release) {
-        assertThat(site.run("kubectl get nodes --no-headers").lines())
-                .hasSameSizeAs(NODES)
-                .allMatch(line -> line.contains(" Ready ") && line.endsWith(versionOf(release)));
     }
 
     /** Retries, because a scheduled backup may be running. */

@@ -1,9 +1,11 @@
 package io.kvorum.e2e.unattended;
 
 import com.sun.net.httpserver.HttpServer;
+import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
 import io.kvorum.e2e.fixture.SystemdHosts;
+import io.kvorum.model.release.ReleaseWindow;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -50,6 +52,28 @@ public final class ReleaseServer implements AutoCloseable {
     /** Publishes the same content as a later build, which unpacks into another directory. */
     String publishCopy() {
         return publish("sed \"1,/^exit 1$/s/^hash=.*/hash=$hash/\" stable/k3s", "");
+    }
+
+    /** Publishes the built release with a header that exits instead of starting the command. */
+    String publishFailingAs(String command) {
+        return publish("sed \"1,/^exit 1$/s/^set -eu$/set -eu; [ \\\"\\${1:-}\\\" != $2 ] || exit 1/\" stable/k3s", command);
+    }
+
+    /** Publishes the previous release with its own install script, {@code k3s-install.sh}, and returns its version. */
+    String publishPrevious() {
+        String script = """
+            dist=$1/../..
+            mkdir -p "$0/download/$2"; cd "$0/download/$2"
+            "$dist/pack" "$1" "$(echo "$2" | sha256sum | cut -c1-64)" 1 "$PWD/k3s"
+            sha256sum k3s >sha256sum-amd64.txt
+            sed -e "/^@KILLALL@$/{r $dist/install/killall.sh" -e 'd}' -e "/^@UNINSTALL@$/{r $dist/install/uninstall.sh" -e 'd}' \\
+              "$dist/install/install.sh" >k3s-install.sh
+            """;
+        String version = ReleaseWindow.PREVIOUS_VERSION;
+        new Shell()
+                .run(SystemdHosts.INSTALL, List.of("bash", "-ec", script, directory.toString(), Distribution.previous().toString(), version))
+                .expectSuccess();
+        return version;
     }
 
     /**
