@@ -1,6 +1,7 @@
 package io.kvorum.site.install;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.process.Command;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -31,7 +32,7 @@ public record InstallHost(Path root, Path home, Map<String, String> variables, P
         return !variable(name, "").isEmpty();
     }
 
-    /** Reads the variable {@code INSTALL_K3S_NAME}. */
+    /** Reads a switch whose variable has the prefix {@code INSTALL_K3S_}. */
     boolean isOn(String name) {
         return variable("INSTALL_K3S_" + name, "").equals("true");
     }
@@ -42,6 +43,10 @@ public record InstallHost(Path root, Path home, Map<String, String> variables, P
 
     Path path(String absolute) {
         return root.resolve(absolute.substring(1));
+    }
+
+    Path path(NodeFile file) {
+        return path(file.path().toString());
     }
 
     Path binary() {

@@ -1,6 +1,7 @@
 package io.kvorum.site.install;
 
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -80,8 +81,8 @@ record InstallRequest(Service service, ServiceDefinition stored, ServiceDefiniti
         if (!isServer()
                 && !host.has("K3S_URL")
                 && !hasFlag("--server", "-s")
-                && Files.notExists(host.path("/etc/rancher/k3s/config.yaml"))
-                && Files.notExists(host.path("/etc/rancher/k3s/config.yaml.d"))) {
+                && Files.notExists(host.path(NodeFile.CONFIG))
+                && Files.notExists(host.path(NodeFile.CONFIG_DIRECTORY))) {
             throw new OperatorError("an agent needs a server: set K3S_URL, or pass --server https://HOST:6443");
         }
         // A server and an agent cannot share a data directory.

@@ -3,6 +3,7 @@ package io.kvorum.site.install;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
 import io.kvorum.model.OperatorError;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.site.node.Installation;
 import io.kvorum.site.node.ReleaseCheck;
 import java.io.IOException;
@@ -17,8 +18,6 @@ import java.util.Optional;
  * after an interruption the next start puts whatever has changed on trial. Used by one thread.
  */
 public final class Installer {
-    private static final String DEFAULT_DATA_DIR = "/var/lib/rancher/k3s";
-
     private final InstallHost host;
     private final InstallRequest request;
     private final Service service;
@@ -35,8 +34,10 @@ public final class Installer {
                 host.home(),
                 service.releasesFile(),
                 Path.of(running.getOrDefault(
-                        ServiceDefinition.DATA_DIR, host.path(DEFAULT_DATA_DIR).toString())),
-                Path.of(running.getOrDefault("K3S_CONFIG_FILE", "/etc/rancher/k3s/config.yaml")));
+                        ServiceDefinition.DATA_DIR,
+                        host.path(NodeFile.DATA_DIRECTORY).toString())),
+                Path.of(running.getOrDefault(
+                        "K3S_CONFIG_FILE", NodeFile.CONFIG.path().toString())));
     }
 
     /**
@@ -142,7 +143,7 @@ public final class Installer {
                         .variables()
                         .getOrDefault(
                                 ServiceDefinition.DATA_DIR,
-                                host.path(DEFAULT_DATA_DIR).toString()));
+                                host.path(NodeFile.DATA_DIRECTORY).toString()));
     }
 
     private void writeFiles() throws IOException {
@@ -224,7 +225,7 @@ public final class Installer {
     }
 
     private void suggestCommand() {
-        if (request.isServer() && Files.exists(host.path("/etc/rancher/k3s/k3s.yaml"))) {
+        if (request.isServer() && Files.exists(host.path(NodeFile.KUBECONFIG))) {
             host.info("%s is running; to list the nodes, run: %sk3s kubectl get nodes"
                     .formatted(service.name(), host.has("SUDO_USER") ? "sudo " : ""));
         } else if (request.isServer() && !service.status().isEmpty()) {

@@ -43,8 +43,14 @@ public final class ShellWords {
         Map<String, String> variables = new TreeMap<>();
         VARIABLE.matcher(text)
                 .results()
-                .forEach(line -> variables.put(line.group("name"), String.join(" ", split(line.group("value")))));
+                .forEach(line -> variables.put(
+                        line.group("name"), value(line.group("value").strip())));
         return variables;
+    }
+
+    /** As in systemd, quotes and spaces are literal in a value that does not begin with a quote. */
+    private static String value(String text) {
+        return text.matches("(?s)[\"'].*") ? String.join(" ", split(text)) : text.replaceAll("\\\\(.)", "$1");
     }
 
     static String quote(String word) {

@@ -3,6 +3,7 @@ package io.kvorum.site.node;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
 import io.kvorum.model.Sha256;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.process.Command;
 import io.kvorum.site.release.Release;
 import java.io.IOException;
@@ -46,7 +47,7 @@ public record Installation(Path binary, Path home, Path releasesFile, Path state
 
     public static Installation of(Path binary, Path home, Path releasesFile, Path dataDirectory, Path config) {
         String service = releasesFile.toString().replaceFirst(".*/", "").replaceFirst("(\\.service)?\\.releases$", "");
-        Path state = dataDirectory.resolve("rollback", service).toAbsolutePath();
+        Path state = NodeFile.ROLLBACK.in(dataDirectory).resolve(service).toAbsolutePath();
         return new Installation(binary, home, releasesFile, state, config.toAbsolutePath());
     }
 
@@ -80,7 +81,7 @@ public record Installation(Path binary, Path home, Path releasesFile, Path state
     }
 
     Path runFile(String name) {
-        return Path.of("/run/k3s/rollback").resolve(state.getFileName()).resolve(name);
+        return NodeFile.ROLLBACK_RUN.path().resolve(state.getFileName()).resolve(name);
     }
 
     public boolean isSetUp() {

@@ -1,6 +1,7 @@
 package io.kvorum.site.release;
 
 import io.kvorum.files.FileDamage;
+import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
 public record Release(String version, Map<String, Checksums> checksums) {
     static final List<String> ARCHITECTURES = List.of("amd64", "arm64");
 
-    private static final Path KEY_FILE = Path.of("/etc/rancher/k3s/release-key.pem");
+    private static final Path KEY_FILE = NodeFile.RELEASE_KEY.path();
     private static final Pattern NUMBERS =
             Pattern.compile("v(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})[^+]*\\+\\D*(\\d{1,9}).*");
 

@@ -132,11 +132,11 @@ final class InstallerTest {
                     server '--disable' traefik $EXTRA \\
 
                 """);
-        Files.writeString(environment, "K3S_TOKEN='a b'\nNO_PROXY=a, *.b\nOWN=1\n");
+        Files.writeString(environment, "K3S_TOKEN='a b'\nNO_PROXY=a, *.b\nOWN=it's  1\n");
 
         assertThat(execStart("")).isEqualToNormalizingWhitespace("--data-dir /srv server '--disable' traefik $EXTRA");
         assertThat(node.unit).content().contains("Type=exec\n", "Environment=EXTRA=--debug\n");
-        assertThat(environment).content().contains("K3S_TOKEN=\"a b\"\n", "NO_PROXY=\"a, *.b\"\n", "OWN=\"1\"\n");
+        assertThat(environment).content().contains("K3S_TOKEN=\"a b\"\n", "NO_PROXY=\"a, *.b\"\n", "OWN=\"it's  1\"\n");
     }
 
     @Test

@@ -57,7 +57,8 @@ final class InstalledUpgradeTest {
         site.servers.remove(WITNESS);
         try (var releases = new ReleaseServer(site.lab, hosts.releases())) {
             String previous = releases.publishPrevious();
-            String current = site.run("cat %s/channels/stable".formatted(hosts.releases())).strip();
+            String current = site.run("cat %s/channels/stable".formatted(hosts.releases()))
+                    .strip();
             installSite(releases.url(), previous);
             saveReceipt("before");
 
@@ -96,8 +97,10 @@ final class InstalledUpgradeTest {
             hosts.root(host, "echo KVORUM_ROLLBACK_SECONDS=150 | tee /etc/default/k3s /etc/default/k3s-agent");
             String role = host.equals(AGENT) ? "agent" : host.equals(WITNESS) ? "server --witness" : "server";
             String joining = host.equals("h1") ? "--cluster-init" : "--server " + site.lab.url("h1");
-            site.attempt(host, "GITHUB_URL=%s INSTALL_K3S_VERSION=%s sh %s/download/%2$s/k3s-install.sh %s %s --token %s"
-                            .formatted(url, version, hosts.releases(), role, joining, UnattendedSite.TOKEN))
+            site.attempt(
+                            host,
+                            "GITHUB_URL=%s INSTALL_K3S_VERSION=%s sh %s/download/%2$s/k3s-install.sh %s %s --token %s"
+                                    .formatted(url, version, hosts.releases(), role, joining, UnattendedSite.TOKEN))
                     .expectSuccess();
             awaitVersion(host, version);
         }
@@ -112,18 +115,27 @@ final class InstalledUpgradeTest {
 
     /** Runs the current script without arguments. */
     private void rollBack(String host, String version) {
-        site.attempt(host, "INSTALL_K3S_VERSION=%s sh %s/install.sh".formatted(version, hosts.releases())).expectSuccess();
+        site.attempt(host, "INSTALL_K3S_VERSION=%s sh %s/install.sh".formatted(version, hosts.releases()))
+                .expectSuccess();
         awaitVersion(host, version);
         int writes = acknowledged.size();
         Await.until("further writes", UnattendedSite.LIMIT, () -> acknowledged.size() > writes + 5);
     }
 
     private void awaitVersion(String host, String version) {
-        site.await("h1", host.equals(WITNESS) ? "k3s status | grep -w witness" : "kubectl get node %s | grep -w Ready".formatted(host), version);
+        site.await(
+                "h1",
+                host.equals(WITNESS)
+                        ? "k3s status | grep -w witness"
+                        : "kubectl get node %s | grep -w Ready".formatted(host),
+                version);
     }
 
     private void awaitSettled() {
-        NODES.forEach(host -> site.await(host, "cd /var/lib/rancher/k3s/rollback/k3s* && [ -e good ] && [ ! -e trial ] && echo settled", "settled"));
+        NODES.forEach(host -> site.await(
+                host,
+                "cd /var/lib/rancher/k3s/rollback/k3s* && [ -e good ] && [ ! -e trial ] && echo settled",
+                "settled"));
         site.awaitHealthy();
     }
 

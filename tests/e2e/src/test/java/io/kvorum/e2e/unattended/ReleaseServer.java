@@ -56,7 +56,8 @@ public final class ReleaseServer implements AutoCloseable {
 
     /** Publishes the built release with a header that exits instead of starting the command. */
     String publishFailingAs(String command) {
-        return publish("sed \"1,/^exit 1$/s/^set -eu$/set -eu; [ \\\"\\${1:-}\\\" != $2 ] || exit 1/\" stable/k3s", command);
+        return publish(
+                "sed \"1,/^exit 1$/s/^set -eu$/set -eu; [ \\\"\\${1:-}\\\" != $2 ] || exit 1/\" stable/k3s", command);
     }
 
     /** Publishes the previous release with its own install script, {@code k3s-install.sh}, and returns its version. */
@@ -71,7 +72,15 @@ public final class ReleaseServer implements AutoCloseable {
             """;
         String version = ReleaseWindow.PREVIOUS_VERSION;
         new Shell()
-                .run(SystemdHosts.INSTALL, List.of("bash", "-ec", script, directory.toString(), Distribution.previous().toString(), version))
+                .run(
+                        SystemdHosts.INSTALL,
+                        List.of(
+                                "bash",
+                                "-ec",
+                                script,
+                                directory.toString(),
+                                Distribution.previous().toString(),
+                                version))
                 .expectSuccess();
         return version;
     }
