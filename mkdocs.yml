@@ -107,7 +107,6 @@ nav:
       - docs/reference/trust-catalogue.md
   - "Reference: releases":
       - docs/reference/releases.md
-      - docs/reference/pre-1.0-upgrades.md
   - Project:
       - RELEASE-NOTES.md
       - SECURITY.md
