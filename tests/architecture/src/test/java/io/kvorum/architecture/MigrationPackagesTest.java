@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
  * {@code @RemoveAfter} if it runs beside them.
  */
 class MigrationPackagesTest {
-    private static final Pattern OLD_RELEASE =
-            Pattern.compile("(?i)\\b(?:earlier|older)[\\s*/]+(?:Kvorum[\\s*/]+)?(?:release|version|build)|\\brelease[\\s*/]+1\\.0");
+    private static final Pattern OLD_RELEASE = Pattern.compile(
+            "(?i)\\b(?:earlier|older)[\\s*/]+(?:Kvorum[\\s*/]+)?(?:release|version|build)|\\brelease[\\s*/]+1\\.0");
 
     /** A marked declaration with its comment. It ends at the first empty line that no line of its body follows. */
     private static final Pattern MARKED =
@@ -23,7 +23,8 @@ class MigrationPackagesTest {
     private static final Pattern NAMES_FORMAT = Pattern.compile("(?i)\\bformats?[\\s*]+\\d");
 
     /** These are about upgrades in general, or about the versions of etcd. */
-    private static final Set<String> EXCEPTIONS = Set.of("ClusterVersion", "GatewayJson", "MaintenanceService", "RolloutView");
+    private static final Set<String> EXCEPTIONS =
+            Set.of("ClusterVersion", "GatewayJson", "MaintenanceService", "RolloutView");
 
     private static final List<TextFile> SOURCES = Repository.productSources();
 
@@ -36,7 +37,8 @@ class MigrationPackagesTest {
     }
 
     private static List<String> unmarkedMentions(TextFile file) {
-        return OLD_RELEASE.matcher(MARKED.matcher(file.text()).replaceAll(""))
+        return OLD_RELEASE
+                .matcher(MARKED.matcher(file.text()).replaceAll(""))
                 .results()
                 .map(found -> className(file) + ": " + found.group().replaceAll("[\\s*/]+", " "))
                 .toList();
@@ -76,7 +78,8 @@ class MigrationPackagesTest {
 
     @Test
     void eachMigrationNamesItsDataFormats() {
-        assertThat(SOURCES.stream().filter(file -> isMigration(file) && !className(file).equals("package-info")))
+        assertThat(SOURCES.stream()
+                        .filter(file -> isMigration(file) && !className(file).equals("package-info")))
                 .isNotEmpty()
                 .filteredOn(file -> !NAMES_FORMAT.matcher(file.text()).find())
                 .map(TextFile::path)
