@@ -1,5 +1,6 @@
 package io.kvorum.site.install;
 
+import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,7 @@ record OpenRcService(String name, InstallHost host) implements Service {
 
     @Override
     public Path environmentFile() {
-        return host.path("/etc/rancher/k3s/" + name + ".env");
+        return host.path(NodeFile.CONFIG).resolveSibling(name + ".env");
     }
 
     /** OpenRC evaluates the words twice: when it reads the script, and when it starts the service. K3s ends them with redirections. */
