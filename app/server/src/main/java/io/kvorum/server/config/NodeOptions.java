@@ -45,7 +45,7 @@ public final class NodeOptions {
 
     static final Option<String> NODE_NAME = NODE.flag("node-name", STRING)
             .variable("K3S_NODE_NAME")
-            .computedDefault("the hostname")
+            .computedDefault("the previous name, or the hostname")
             .help("Name of this node");
     static final Option<Boolean> WITH_NODE_ID =
             NODE.flag("with-node-id", BOOLEAN).help("Append a random ID, stored on this host, to the node name");

@@ -22,8 +22,12 @@ class ChangedSettingsTest {
     @Test
     void changedSettingsAreAppliedOrReported() throws IOException {
         OneServer first = OneServer.start(lab, "--node-label=tier=one");
-        Await.until("the storage configuration", LIMIT, () -> storageConfig(first).contains("/k3s/storage"));
-        Await.until("the last RuntimeClass", LIMIT, () -> first.tryKubectl("get", "runtimeclass", "wws").exitCode() == 0);
+        Await.until(
+                "the storage configuration", LIMIT, () -> storageConfig(first).contains("/k3s/storage"));
+        Await.until(
+                "the last RuntimeClass",
+                LIMIT,
+                () -> first.tryKubectl("get", "runtimeclass", "wws").exitCode() == 0);
         first.kill("KILL");
         Await.until("the server's exit", LIMIT, () -> !first.isRunning());
 
@@ -37,17 +41,20 @@ class ChangedSettingsTest {
         Await.until(
                 "the reports",
                 LIMIT,
-                () -> Stream.of("--node-taint gpu", "--node-label tier=one", "--cluster-dns", "--disable runtimes").allMatch(status()::contains),
+                () -> Stream.of("--node-taint gpu", "--node-label tier=one", "--cluster-dns", "--disable runtimes")
+                        .allMatch(status()::contains),
                 ChangedSettingsTest::status);
         assertThat(storageConfig(server)).containsSubsequence("/var/lib/rancher/ssd", "previousPaths", "/k3s/storage");
         assertThat(status()).contains("SettingNotApplied").doesNotContain("--default-local-storage-path");
     }
 
     private static String storageConfig(OneServer server) {
-        return server.tryKubectl("get", "configmap", "-n", "kube-system", "local-path-config", "-o", "jsonpath={.data}").out();
+        return server.tryKubectl("get", "configmap", "-n", "kube-system", "local-path-config", "-o", "jsonpath={.data}")
+                .out();
     }
 
     private static String status() {
-        return lab.exec("h1", LIMIT, Distribution.command("kvorum", "status", "-o", "json")).out();
+        return lab.exec("h1", LIMIT, Distribution.command("kvorum", "status", "-o", "json"))
+                .out();
     }
 }
