@@ -94,6 +94,8 @@ final class FrozenState {
 
     private static boolean runsHostContainerd(Settings settings, Path containerdConfig) {
         if (settings.isOn(NodeOptions.PREFER_BUNDLED_BIN)
+                || settings.isOn(ServerOptions.DISABLE_AGENT)
+                || settings.isOn(ServerOptions.WITNESS)
                 || settings.isSet(NodeOptions.CONTAINER_RUNTIME_ENDPOINT)
                 || List.of("zfs", "aufs").contains(settings.get(NodeOptions.SNAPSHOTTER))) {
             return false;

@@ -82,6 +82,13 @@ class UpgradeObstaclesTest {
     }
 
     @Test
+    void aServerWithoutPodsHasNoContainerdToKeep() throws IOException {
+        write("agent/etc/containerd/config.toml", "version = 2");
+
+        assertThat(errors(ReleaseWindow.PREVIOUS_VERSION, "--disable-agent")).isEmpty();
+    }
+
+    @Test
     void anArchiveThatTheAdministratorSuppliedIsNoObstacle() throws IOException {
         write("agent/images/nginx.tar", "mkimage-layers");
         write("agent/containerd/imported-archives", "nginx.tar=1@2\nsupplied\\ nginx.tar=1@2\n");

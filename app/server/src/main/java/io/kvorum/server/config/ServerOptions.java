@@ -237,7 +237,7 @@ public final class ServerOptions {
     public static final Option<Boolean> WITNESS = COMPONENTS
             .flag("witness", BOOLEAN)
             .help("Run only an etcd member, as the third vote for two servers; it stores the cluster's data");
-    static final Option<Boolean> DISABLE_AGENT =
+    public static final Option<Boolean> DISABLE_AGENT =
             COMPONENTS.flag("disable-agent", BOOLEAN).help("Do not run a kubelet on this server");
     static final Option<Boolean> SECRETS_ENCRYPTION = COMPONENTS
             .flag("secrets-encryption", BOOLEAN)
