@@ -87,6 +87,8 @@ public final class DataMount {
 
     /** Makes {@link #check} record mount points from now on. Only a starting node calls it, so that other programs leave no records. */
     public void enableRecords() throws IOException {
+        // Other users must be able to reach the kubeconfig below it.
+        Files.createDirectories(etc.resolve("rancher"));
         Directories.createPrivate(otherRecords);
     }
 

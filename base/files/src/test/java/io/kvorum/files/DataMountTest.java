@@ -49,6 +49,12 @@ class DataMountTest {
         Files.writeString(root.resolve("mountinfo"), "20 1 8:1 / / rw - ext4 /dev/sda1 rw\n");
     }
 
+    @Test
+    void recordsDoNotHideTheKubeconfigFromOtherUsers() throws IOException {
+        assertThat(Files.getPosixFilePermissions(root.resolve("etc/rancher")))
+                .isEqualTo(Files.getPosixFilePermissions(Files.createDirectory(root.resolve("usual"))));
+    }
+
     private Path declareInFstab() throws IOException {
         return Files.writeString(
                 root.resolve("etc/fstab"),

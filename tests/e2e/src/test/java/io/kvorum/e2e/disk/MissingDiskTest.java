@@ -30,7 +30,7 @@ class MissingDiskTest {
             """;
 
     @RegisterExtension
-    private static final Lab lab = new Lab("missing-disk", "10.97.231", 1);
+    private static final Lab lab = new Lab("nodisk", "10.97.231", 1);
 
     @Test
     void nothingIsWrittenBelowTheMountPointUntilTheDiskReturns() throws IOException {
