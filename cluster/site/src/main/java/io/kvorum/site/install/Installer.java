@@ -3,7 +3,10 @@ package io.kvorum.site.install;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
 import io.kvorum.model.OperatorError;
+import io.kvorum.model.release.ReleaseWindow;
+import io.kvorum.model.release.RemoveAfter;
 import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.NodeRecord;
 import io.kvorum.site.node.Installation;
 import io.kvorum.site.node.ReleaseCheck;
 import java.io.IOException;
@@ -18,6 +21,8 @@ import java.util.Optional;
  * after an interruption the next start puts whatever has changed on trial. Used by one thread.
  */
 public final class Installer {
+    private static final String NODE_NAME = "K3S_NODE_NAME";
+
     private final InstallHost host;
     private final InstallRequest request;
     private final Service service;
@@ -50,7 +55,7 @@ public final class Installer {
         boolean canRollBack = service.exists() && installation.isSetUp() && service.isActive();
         installation.rejectIfNewerThan(binary);
         installation.replace(binary, canRollBack);
-        writeFiles();
+        writeFiles(keepingNodeName(request.next()));
         if (!host.isOn("SKIP_ENABLE")) {
             host.info("enabling " + service.name());
             service.enable();
@@ -136,17 +141,38 @@ public final class Installer {
     }
 
     private ReleaseCheck run(Path binary, Path unit) {
-        return ReleaseCheck.run(
-                binary,
-                unit,
-                request.next()
-                        .variables()
-                        .getOrDefault(
-                                ServiceDefinition.DATA_DIR,
-                                host.path(NodeFile.DATA_DIRECTORY).toString()));
+        return ReleaseCheck.run(binary, unit, dataDirOf(request.next()));
     }
 
-    private void writeFiles() throws IOException {
+    /**
+     * Release 1.1 names a node after its host, which would separate a renamed host from its volumes. A configured name overrides the
+     * variable. A name with an ID is left alone, because that release may add the ID again.
+     */
+    @RemoveAfter("1.2")
+    private ServiceDefinition keepingNodeName(ServiceDefinition next) {
+        String dataDir =
+                ServiceDefinition.flag(next.words(), "--data-dir", "-d").orElse(dataDirOf(next));
+        return NodeRecord.in(Path.of(dataDir), NodeFile.NODE_NAME)
+                .read()
+                .map(String::strip)
+                .filter(name -> !next.variables().containsKey(NODE_NAME) && !name.matches(".*-[0-9a-f]{8}"))
+                .filter(name -> !name.equalsIgnoreCase(
+                        host.command("uname", "-n").run().output().strip()))
+                .filter(_ -> ReleaseWindow.CURRENT.isNewerThan(
+                        ReleaseCheck.versionOf(host.binary(), Map.of(ServiceDefinition.DATA_DIR, dataDirOf(next)))))
+                .map(name -> next.with(NODE_NAME, name))
+                .orElse(next);
+    }
+
+    private String dataDirOf(ServiceDefinition definition) {
+        return definition
+                .variables()
+                .getOrDefault(
+                        ServiceDefinition.DATA_DIR,
+                        host.path(NodeFile.DATA_DIRECTORY).toString());
+    }
+
+    private void writeFiles(ServiceDefinition next) throws IOException {
         if (!host.isOn("BIN_DIR_READ_ONLY")) {
             linkTools();
             writeScripts();
@@ -154,8 +180,8 @@ public final class Installer {
         if (host.has("GITHUB_URL")) {
             InstallHost.write(service.releasesFile(), host.variable("GITHUB_URL", "") + "\n", "rw-------");
         }
-        service.write(request.next());
-        List<String> removed = request.stored().namesMissingFrom(request.next());
+        service.write(next);
+        List<String> removed = request.stored().namesMissingFrom(next);
         if (!removed.isEmpty()) {
             host.warn("removed %s from %s; a run without arguments keeps the stored flags and variables"
                     .formatted(String.join(" ", removed), service.name()));

@@ -49,7 +49,7 @@ public record ReleaseCheck(List<String> findings, String failure) {
     }
 
     /** Returns empty if the binary prints no version. */
-    static String versionOf(Path binary, Map<String, String> variables) {
+    public static String versionOf(Path binary, Map<String, String> variables) {
         Command command = Command.of(LIMIT, "timeout", "120", binary.toString(), "--version");
         return Stream.of(command.withEnvironment(variables).run().output().split("\\s+"))
                 .filter(word -> word.matches("v\\d.*"))

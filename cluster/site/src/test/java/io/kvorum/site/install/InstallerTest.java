@@ -3,6 +3,9 @@ package io.kvorum.site.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.model.release.ReleaseWindow;
+import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.NodeRecord;
 import io.kvorum.site.node.FakeNode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -244,6 +247,22 @@ final class InstallerTest {
         assertThat(node.unit).content().contains("--debug");
         download(2, FakeNode.HEALTHY);
         assertThat(node.installation.hasRejected(binary)).isTrue();
+    }
+
+    @Test
+    void aRenamedHostKeepsItsNodeWhenItReturnsToThePreviousRelease() throws Exception {
+        download(1, FakeNode.HEALTHY);
+        NodeRecord.in(directory.resolve("var/lib/rancher/k3s"), NodeFile.NODE_NAME)
+                .write("former-name");
+        install("");
+        assertThat(environment).content().doesNotContain("K3S_NODE_NAME");
+
+        download(0, FakeNode.HEALTHY);
+        Files.writeString(
+                binary, Files.readString(binary).replace("v1.36.0+kvorum99000000", ReleaseWindow.PREVIOUS_VERSION));
+        install("");
+
+        assertThat(environment).content().contains("K3S_NODE_NAME=\"former-name\"");
     }
 
     @Test
