@@ -22,6 +22,7 @@ import io.kvorum.membership.node.JoiningNode;
 import io.kvorum.membership.node.NodeBootstrap;
 import io.kvorum.membership.node.NodeCertificateRenewal;
 import io.kvorum.membership.node.NodeCredentials;
+import io.kvorum.membership.node.RangeCorrection;
 import io.kvorum.membership.node.ServerCaDiscovery;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
@@ -81,6 +82,7 @@ public final class Agent implements RunningNode {
     private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
     private static final Duration CHECK_DEADLINE = Duration.ofSeconds(1);
     private static final Duration RUNNING_LIMIT = Duration.ofMinutes(2);
+    private static final Duration RANGE_INTERVAL = Duration.ofSeconds(30);
     private static final Duration FOREIGN_SERVER_INTERVAL = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -193,6 +195,7 @@ public final class Agent implements RunningNode {
                 new ServerClient(servers, Trust.forServers(credentials.serverAuthorities(), credentials.kubelet()));
         NodeMonitor monitor = reportProblems(agent, clients.node(), supervisor);
         watchForeignServer(monitor, supervisor, authorities, context);
+        correctRanges(monitor, RangeCorrection.of(settings, supervisor, context.restart()));
         followServers(
                 clients.proxy(),
                 balancer,
@@ -250,6 +253,13 @@ public final class Agent implements RunningNode {
         var foreign = new ForeignServer(config.joiningNode(), token());
         monitor.measure(NodeMonitor.Schedule.every(FOREIGN_SERVER_INTERVAL), () -> {
             foreign.check(servers, authorities, context.restart());
+            return List.of();
+        });
+    }
+
+    private static void correctRanges(NodeMonitor monitor, RangeCorrection correction) {
+        monitor.measure(NodeMonitor.Schedule.every(RANGE_INTERVAL).after(RANGE_INTERVAL), () -> {
+            correction.check(monitor.problems());
             return List.of();
         });
     }
