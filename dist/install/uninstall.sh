@@ -1,4 +1,4 @@
-# Removes Kvorum and all its data from this host.
+# Removes Kvorum and its data from this host. Keeps the local volumes, unless the argument is --delete-only-copies.
 [ "$(id -u)" = 0 ] || exec sudo ${K3S_DATA_DIR:+--preserve-env=K3S_DATA_DIR} "$0" "$@"
 # The service's data directory.
 [ -n "${K3S_DATA_DIR:-}" ] ||
@@ -57,6 +57,7 @@ remove() (
       continue
     fi
     for entry in "$path"/* "$path"/.[!.]*; do
+      case $entry in /var/lib/rancher/k3s/uninstalled-volumes.*) continue ;; esac
       case ${entry#"$data"/} in
         server | server/db | server/db/etcd | server/tls | agent | agent/containerd | data | replicated) ;;
         *)
@@ -72,6 +73,23 @@ remove() (
   done
 )
 
+# Moves the volumes on their file system, so that a new installation starts without them. Those in other places are not removed.
+keep_volumes() {
+  default=/var/lib/rancher/k3s kept=''
+  [ ! -L "$default" ] && [ ! -L "$default/storage" ] && ! is_mounted "$default/storage" ' ' || return 0
+  if is_mounted "$default" ' '; then parent=$default; else parent=${default%/*}; fi
+  for volume in "$default"/storage/*; do
+    if [ ! -d "$volume" ] || is_mounted "$volume" ' '; then continue; fi
+    [ -n "$kept" ] || kept=$(mktemp -d "$parent/uninstalled-volumes.XXXXXX") || return
+    mv "$volume" "$kept/" || return
+  done
+  [ -z "$kept" ] || echo "Kept the local volumes in $kept. Delete that directory when you no longer need their data."
+}
+
+if [ "${1:-}" != --delete-only-copies ] && ! keep_volumes; then
+  echo "The local volumes could not be moved, so no data was deleted. To delete them, run: $0 --delete-only-copies" >&2
+  exit 1
+fi
 for tool in kubectl crictl ctr etcdctl; do
   [ "$(readlink "$bin/$tool" 2>/dev/null)" != k3s ] || rm -f "$bin/$tool"
 done

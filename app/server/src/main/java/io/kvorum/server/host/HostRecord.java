@@ -118,7 +118,7 @@ public final class HostRecord {
     private OperatorError refusal() {
         return new OperatorError(
                 ("this host's disk is a copy: another host runs with the same identity. To make this host a new node, run the"
-                                + " uninstall script, which deletes its volumes, and install it with another node name. To replace the other host"
+                                + " uninstall script, which sets its volumes aside, and install it with another node name. To replace the other host"
                                 + " with this one, switch that host off and delete %s")
                         .formatted(marker.file()));
     }

@@ -28,7 +28,7 @@ public final class ForeignServer {
     private static final Duration LIMIT = Duration.ofSeconds(3);
     private static final String REMEDY =
             "To join that cluster, give this agent the full token from server/token of that server."
-                    + " k3s-agent-uninstall.sh also ends the membership, but deletes the volumes";
+                    + " k3s-agent-uninstall.sh also ends the membership, but sets the volumes aside";
 
     private final JoiningNode node;
     private final ServerToken token;

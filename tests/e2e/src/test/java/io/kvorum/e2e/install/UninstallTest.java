@@ -34,7 +34,11 @@ final class UninstallTest {
     }
 
     private void uninstall(String variables) {
-        run("""
+        uninstall(variables, "");
+    }
+
+    private String uninstall(String variables, String argument) {
+        return run("""
                 {
                   echo '#!/bin/sh'
                   echo 'service=k3s bin=/usr/local/bin systemd=/etc/systemd/system environment=/etc/systemd/system/k3s.service.env'
@@ -42,8 +46,8 @@ final class UninstallTest {
                 } >/usr/local/bin/k3s-uninstall.sh
                 cp %1$s/killall.sh /usr/local/bin/k3s-killall.sh
                 chmod 755 /usr/local/bin/k3s-*.sh
-                %2$s k3s-uninstall.sh
-                """.formatted(Lab.repository().resolve("dist/install"), variables));
+                %2$s k3s-uninstall.sh %3$s
+                """.formatted(Lab.repository().resolve("dist/install"), variables, argument));
     }
 
     @Test
@@ -98,7 +102,20 @@ final class UninstallTest {
         uninstall("");
 
         assertThat(run("cd /var/lib/rancher/k3s; find . -type f | sort"))
-                .isEqualTo("./server/db/snapshots/daily\n./storage/my nas/photo.jpg\n");
+                .matches(
+                        "./server/db/snapshots/daily\n./storage/my nas/photo.jpg\n./uninstalled-volumes.\\w+/pvc-1/table\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 4711", "--delete-only-copies, ''"})
+    void localVolumesAreKeptUnlessTheCommandSaysOtherwise(String argument, String kept) {
+        run("mkdir -p /var/lib/rancher/k3s/storage/pvc-1; printf 4711 >/var/lib/rancher/k3s/storage/pvc-1/receipt");
+
+        String output = uninstall("", argument);
+
+        assertThat(run("test ! -e /var/lib/rancher/k3s; find /var/lib/rancher -name receipt -exec cat {} +"))
+                .isEqualTo(kept);
+        assertThat(output.contains("/var/lib/rancher/uninstalled-volumes.")).isEqualTo(!kept.isEmpty());
     }
 
     @Test
