@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -53,6 +54,7 @@ final class InstalledUpgradeTest {
     private final Set<String> acknowledged = new ConcurrentSkipListSet<>();
 
     @Test
+    @Timeout(value = 45, unit = TimeUnit.MINUTES)
     void noWriteOrRequestIsLostAndEachReleaseRestoresTheOthersBackup() throws IOException {
         site.servers.remove(WITNESS);
         try (var releases = new ReleaseServer(site.lab, hosts.releases())) {
