@@ -1,5 +1,6 @@
 package io.kvorum.backups;
 
+import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.backups.repository.BackupCatalogue;
@@ -18,6 +19,7 @@ import io.kvorum.backups.storage.Targets;
 import io.kvorum.certificates.BackupKeyRecord;
 import io.kvorum.membership.SharedRecord;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -55,6 +57,24 @@ record BackupContext(
                 ? List.of()
                 : ConfirmedLosses.in(server.store()).peek().ids();
         return all.stream().filter(loss -> !confirmed.contains(loss.id())).toList();
+    }
+
+    /** Returns true if the default target has no volume to save, and had none at its last backup. Needs no quorum. */
+    boolean isAtRest(BackupTarget target) throws IOException {
+        return settings.isDefault(target)
+                && site.volumes().stream().allMatch(LocalVolume::excluded)
+                && state(target).peek().volumes().isEmpty();
+    }
+
+    /** Returns the targets without the default one if it is at rest and was never written. Needs no quorum. */
+    List<BackupTarget> targetsInUse() throws IOException {
+        List<BackupTarget> used = new ArrayList<>();
+        for (BackupTarget target : settings.targets()) {
+            if (!isAtRest(target) || !state(target).peek().equals(TargetState.INITIAL)) {
+                used.add(target);
+            }
+        }
+        return used;
     }
 
     TokenConfirmation tokenConfirmation() {

@@ -63,7 +63,7 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
         if (targets.isEmpty()) {
             throw new RequestRejected(
                     409,
-                    "this server has no backup target%s; set backup-target in the configuration of all servers, and restart them"
+                    "this server has no backup target%s; set backup-target or remove backup-disable-default in the configuration of all servers, and restart them"
                             .formatted(wanted.isEmpty() ? "" : " " + wanted));
         }
         return targets;
@@ -114,7 +114,7 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
     private ObjectNode confirmToken(Consumer<String> progress) throws IOException, InterruptedException {
         BackupKeys keys = context.keys();
         List<String> problems = new ArrayList<>();
-        for (BackupTarget target : context.settings().targets()) {
+        for (BackupTarget target : context.targetsInUse()) {
             if (!context.settings().isDrill()
                     && !context.state(target).read().mark().equals(keys.mark())) {
                 new BackupOperations(context, target, progress)
@@ -148,17 +148,11 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
     private ObjectNode onEach(
             List<BackupTarget> targets, String name, Consumer<String> progress, TargetOperation operation)
             throws InterruptedException {
-        List<ObjectNode> backups = new ArrayList<>();
-        List<String> problems = new ArrayList<>();
+        var results = new TargetResults(context.settings(), progress);
         for (BackupTarget target : targets) {
-            BackupOperations.Outcome outcome = operation.run(new BackupOperations(context, target, progress));
-            outcome.backups().forEach(backup -> backups.add(backup.describe(target)));
-            outcome.problems().forEach(problem -> problems.add(target + ": " + problem));
+            results.add(target, operation.run(new BackupOperations(context, target, progress)));
         }
-        if (backups.isEmpty() && !name.isEmpty()) {
-            problems.add("there is no backup named " + name);
-        }
-        return result("backups", backups, problems);
+        return results.toJson(name);
     }
 
     ObjectNode restore(RestoreOrder order, List<BackupTarget> targets, boolean isDryRun, Consumer<String> progress)

@@ -4,6 +4,7 @@ import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.restore.LeftDirectories;
 import io.kvorum.backups.state.TargetState;
+import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.snapshot.schedule.SaveRules;
@@ -60,8 +61,16 @@ final class BackupHealth {
         List<HealthProblem> problems = new ArrayList<>();
         Optional<Duration> maxAge =
                 SaveRules.maxAge(interval, SAVE_TIME, Duration.ofNanos(System.nanoTime() - startNanos));
-        states.forEach((target, state) -> problems.addAll(
-                problems(target, state, volumes, maxAge, context.server().now())));
+        for (BackupTarget target : context.settings().targets()) {
+            if (!context.isAtRest(target)) {
+                problems.addAll(problems(
+                        target.text(),
+                        context.state(target).peek(),
+                        volumes,
+                        maxAge,
+                        context.server().now()));
+            }
+        }
         if (!volumes.isEmpty()) {
             pendingRestores().ifPresent(problems::add);
         }

@@ -80,12 +80,18 @@ final class BackupSchedule implements AutoCloseable {
     }
 
     private void runDue(OptionalLong slot) throws IOException, InterruptedException {
+        List<BackupTarget> targets = context.targetsInUse();
+        if (targets.isEmpty()) {
+            return;
+        }
         if (!keys.token().equals(context.server().password().get())) {
             keys = context.keys();
         }
-        context.tokenConfirmation().assumeIfFirst(keys.token());
+        if (!targets.stream().allMatch(context.settings()::isDefault)) {
+            context.tokenConfirmation().assumeIfFirst(keys.token());
+        }
         List<String> problems = new ArrayList<>();
-        for (BackupTarget target : context.settings().targets()) {
+        for (BackupTarget target : targets) {
             var operations = new BackupOperations(context, target, _ -> {});
             // A restored cluster has backups before it saves its first, and a rotation must reach them too.
             if (context.state(target).peek().mark().isEmpty()) {
@@ -98,6 +104,9 @@ final class BackupSchedule implements AutoCloseable {
                     target,
                     state -> !state.mark().equals(keys.mark()),
                     () -> problems.addAll(operations.replaceToken().problems()));
+            if (context.isAtRest(target)) {
+                continue;
+            }
             if (slot.isPresent()
                     && hasRunFor(context.restores().peek().waiting().isEmpty() ? START_DELAY : Duration.ofHours(1))) {
                 runIf(

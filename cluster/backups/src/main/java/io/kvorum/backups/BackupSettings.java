@@ -12,6 +12,8 @@ import java.util.Optional;
 /**
  * The backup flags of a server.
  *
+ * @param targets the configured ones, followed by the default target
+ * @param hasDefault true if {@code peers} is a target although it is not configured
  * @param cron empty if the schedule is disabled, or {@link #SPREAD}
  * @param bytesPerSecond 0 for no limit
  * @param timeout for one node's part of a backup or restore
@@ -21,6 +23,7 @@ import java.util.Optional;
  */
 public record BackupSettings(
         List<BackupTarget> targets,
+        boolean hasDefault,
         String cron,
         BackupRetention retention,
         long bytesPerSecond,
@@ -30,6 +33,10 @@ public record BackupSettings(
         boolean restoresReplaced) {
     /** Stands for the default schedule. */
     public static final String SPREAD = "default";
+
+    public boolean isDefault(BackupTarget target) {
+        return hasDefault && target.isPeers();
+    }
 
     /** By default, clusters save at different times, so that they do not all use one bucket or link at once. */
     Optional<CronTimes> schedule(String caHash) {

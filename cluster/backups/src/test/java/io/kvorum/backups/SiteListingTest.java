@@ -70,7 +70,15 @@ final class SiteListingTest {
     @Test
     void clustersHaveDifferentDefaultSchedules() {
         var settings = new BackupSettings(
-                List.of(), BackupSettings.SPREAD, BackupRetention.DEFAULT, 0, Duration.ZERO, directory, false, false);
+                List.of(),
+                false,
+                BackupSettings.SPREAD,
+                BackupRetention.DEFAULT,
+                0,
+                Duration.ZERO,
+                directory,
+                false,
+                false);
 
         assertThat(IntStream.range(0, 200)
                         .mapToObj(id -> settings.schedule(Sha256.hex("ca" + id))

@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
                 "Save, list, restore, verify and prune backups, which contain the cluster state and the data of local-path volumes.",
         footer = {
             "",
-            "Set --backup-target on the servers first. To restore a site on a new host:",
+            "By default, volumes are backed up to the servers' disks. To restore a site on a new host:",
             "  k3s backup restore --backup-target TARGET --token TOKEN"
         },
         subcommands = {

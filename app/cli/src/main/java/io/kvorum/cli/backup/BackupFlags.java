@@ -22,6 +22,7 @@ import io.kvorum.snapshots.S3Options;
 import io.kvorum.snapshots.SnapshotClient;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -121,13 +122,17 @@ final class BackupFlags {
         return !target.isEmpty();
     }
 
+    boolean hasDefaultBackups() {
+        return Files.isDirectory(Targets.peersDirectory(NodeFile.SERVER.in(dataDir())));
+    }
+
     boolean namesTargetAndToken() {
         return !target.isEmpty() && givenToken().isPresent();
     }
 
     JsonNode offline(SnapshotS3Flags s3, OfflineWork work) {
         require(
-                !target.isEmpty(),
+                !target.isEmpty() || hasDefaultBackups(),
                 "set --claim or --node to restore volumes, or --backup-target to restore the whole site on this host");
         Path directory = NodeFile.SERVER.in(dataDir());
         String text = token();
@@ -153,7 +158,7 @@ final class BackupFlags {
     }
 
     BackupTarget target() {
-        return parsed(() -> new BackupTarget(target));
+        return parsed(() -> target.isEmpty() ? BackupTarget.PEERS : new BackupTarget(target));
     }
 
     Path dataDir() {

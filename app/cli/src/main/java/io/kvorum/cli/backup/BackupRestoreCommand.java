@@ -35,7 +35,7 @@ import tools.jackson.databind.JsonNode;
         mixinStandardHelpOptions = true,
         description = {
             "Restore claims (--claim) or a node's volumes (--node) into the running cluster.",
-            "Without these flags, restore the whole site on this host from --backup-target or from a file, and then start the server."
+            "Without these flags, restore the whole site on this host from its own backups, from --backup-target or from a file, and then start the server."
         })
 final class BackupRestoreCommand implements Callable<Integer> {
     private static final String UNCHANGED = "Nothing was changed.";
@@ -116,7 +116,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
             flags.require(!isForVolumes && !isDryRun, "--cancel applies to all restores, and has no dry run");
             return output.restores(flags.send("cancel", ""), "These restores are cancelled.");
         }
-        if (!isForVolumes && !flags.namesTarget() && !name.isEmpty()) {
+        if (!isForVolumes && !flags.namesTarget() && namesFile()) {
             return restoreFile(Path.of(name).toAbsolutePath());
         }
         if (!isForVolumes) {
@@ -139,6 +139,10 @@ final class BackupRestoreCommand implements Callable<Integer> {
                         : result.path("problems").isEmpty()
                                 ? "The restore is complete."
                                 : "The restore is not complete.");
+    }
+
+    private boolean namesFile() {
+        return !name.isEmpty() && (name.contains("/") || Files.exists(Path.of(name)) || !flags.hasDefaultBackups());
     }
 
     private String nextSteps(SitePlan.Order order) {

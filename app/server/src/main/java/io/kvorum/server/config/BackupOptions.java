@@ -15,7 +15,9 @@ final class BackupOptions {
     static final OptionGroup GROUP = OptionGroup.ofServer("Backups", Scope.SITE);
 
     private static final Option<String> TARGET = GROUP.flag("backup-target", OptionType.LIST)
-            .help("Destination of backups with volume data: " + BackupTarget.FORMS);
+            .help("Destination of backups, in addition to the servers' disks: " + BackupTarget.FORMS);
+    private static final Option<Boolean> DISABLE_DEFAULT = GROUP.flag("backup-disable-default", OptionType.BOOLEAN)
+            .help("Do not back up volumes to the servers' disks, unless --backup-target names peers");
     private static final Option<String> CRON = GROUP.flag("backup-schedule-cron", OptionType.CRON)
             .computedDefault("30 */12 * * *")
             .help(
@@ -70,6 +72,8 @@ final class BackupOptions {
                 settings.problem(String.valueOf(e.getMessage()));
             }
         }
+        boolean hasDefault =
+                !settings.isOn(DISABLE_DEFAULT) && !settings.isOn(DRILL) && targets.add(BackupTarget.PEERS);
         int kibibytes = settings.get(BANDWIDTH);
         if (kibibytes != 0 && kibibytes < MIN_KIBIBYTES) {
             settings.problem("--backup-bandwidth-limit must be 0, or at least " + MIN_KIBIBYTES);
@@ -80,6 +84,7 @@ final class BackupOptions {
         }
         return new BackupSettings(
                 List.copyOf(targets),
+                hasDefault,
                 settings.isOn(DISABLE_SCHEDULE) ? "" : settings.find(CRON).orElse(BackupSettings.SPREAD),
                 settings.find(RETENTION)
                         .map(count -> BackupRetention.ofCount(Math.max(0, count)))

@@ -7,6 +7,8 @@ import io.kvorum.snapshots.S3Options;
 public record BackupTarget(String text) {
     public static final String FORMS = "peers, s3, s3://BUCKET/FOLDER or an absolute path";
 
+    public static final BackupTarget PEERS = new BackupTarget("peers");
+
     /** @throws IllegalArgumentException if the text has none of the {@link #FORMS} */
     public BackupTarget {
         text = text.replaceFirst("/+$", "");

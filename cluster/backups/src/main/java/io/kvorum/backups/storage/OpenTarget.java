@@ -32,7 +32,7 @@ public record OpenTarget(BackupTarget target, List<Location> locations, Path pro
 
     /**
      * Selects the location for a volume. Of the other peers, it prefers one without a copy of the volume, then one that has the repository,
-     * and then the next by name.
+     * and then the next by name. Without another peer, it selects the node's own disk.
      *
      * @param nodes the node that saves the volume, followed by any other that has a copy
      */
@@ -44,16 +44,13 @@ public record OpenTarget(BackupTarget target, List<Location> locations, Path pro
                 .toList();
         List<Location> withoutCopy =
                 others.stream().filter(each -> !nodes.contains(each.server())).toList();
-        List<Location> candidates = withoutCopy.isEmpty() ? others : withoutCopy;
+        List<Location> candidates = !withoutCopy.isEmpty() ? withoutCopy : !others.isEmpty() ? others : usable;
         for (Location each : candidates) {
             if (each.has(repository + "/config")) {
                 return each;
             }
         }
-        return candidates.stream()
-                .findFirst()
-                .orElseThrow(() ->
-                        new BackupFailed("no server other than %s is available to store the backup".formatted(node)));
+        return candidates.getFirst();
     }
 
     @Override

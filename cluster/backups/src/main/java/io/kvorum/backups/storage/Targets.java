@@ -61,8 +61,7 @@ public final class Targets {
         this.s3 = s3;
         this.otherServers = otherServers;
         directories.put(
-                "peers",
-                new DirectoryFiles(host.serverDirectory().resolve("backup/peers"), List.of(), new BandwidthLimit(0)));
+                "peers", new DirectoryFiles(peersDirectory(host.serverDirectory()), List.of(), new BandwidthLimit(0)));
         List<Path> ownDisks = Stream.of(Path.of("/"), host.serverDirectory())
                 .filter(Files::exists)
                 .toList();
@@ -70,6 +69,10 @@ public final class Targets {
                 .filter(target -> !target.isS3())
                 .forEach(target -> directories.putIfAbsent(
                         target.text(), new DirectoryFiles(Path.of(target.text()), ownDisks, bandwidth)));
+    }
+
+    public static Path peersDirectory(Path serverDirectory) {
+        return serverDirectory.resolve("backup/peers");
     }
 
     public Route route() {

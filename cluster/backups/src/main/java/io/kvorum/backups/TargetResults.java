@@ -1,0 +1,48 @@
+package io.kvorum.backups;
+
+import io.kvorum.backups.storage.BackupTarget;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The result of a command on several targets. If the command has succeeded on the configured targets, they alone determine the result, so
+ * scripts see only the targets that they know. The default target's part is then reported as progress. Not thread-safe.
+ */
+final class TargetResults {
+    private final BackupSettings settings;
+    private final Consumer<String> progress;
+    private final List<ObjectNode> backups = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
+
+    TargetResults(BackupSettings settings, Consumer<String> progress) {
+        this.settings = settings;
+        this.progress = progress;
+    }
+
+    /** The default target must come last. */
+    void add(BackupTarget target, BackupOperations.Outcome outcome) {
+        if (settings.isDefault(target) && !backups.isEmpty() && problems.isEmpty()) {
+            if (!outcome.backups().isEmpty()) {
+                progress.accept("note: the default target is not shown; select it with --backup-target " + target);
+                outcome.problems().forEach(problem -> progress.accept("warning: %s: %s".formatted(target, problem)));
+            }
+            return;
+        }
+        outcome.backups().forEach(backup -> backups.add(backup.describe(target)));
+        outcome.problems().forEach(problem -> problems.add(target + ": " + problem));
+    }
+
+    /** @param name of the backup that the command has asked for; empty if there is none */
+    ObjectNode toJson(String name) {
+        return BackupEndpoint.result(
+                "backups",
+                backups,
+                backups.isEmpty() && !name.isEmpty()
+                        ? Stream.concat(problems.stream(), Stream.of("there is no backup named " + name))
+                                .toList()
+                        : problems);
+    }
+}
