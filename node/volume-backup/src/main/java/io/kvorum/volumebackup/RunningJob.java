@@ -4,6 +4,7 @@ import io.kvorum.files.Directories;
 import io.kvorum.http.client.ServerClient;
 import io.kvorum.kubelet.VolumeHost;
 import io.kvorum.model.task.Threads;
+import io.kvorum.nodestate.replaced.ReplacedData;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.RemoteFiles;
 import io.kvorum.restic.RepositoryFiles;

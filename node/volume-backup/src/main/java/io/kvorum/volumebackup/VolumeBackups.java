@@ -5,10 +5,13 @@ import io.kvorum.http.Exchange;
 import io.kvorum.http.client.ServerJson;
 import io.kvorum.kubelet.VolumeHost;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.nodestate.replaced.ReplacedData;
+import io.kvorum.nodestate.replaced.ReplacedDataUpkeep;
 import io.kvorum.restic.RepositoryFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +22,7 @@ import javax.net.ssl.SSLContext;
 /** The kubelet's endpoint {@code /backup}, which starts a {@link NodeJob} and returns its progress. Thread-safe. */
 public final class VolumeBackups implements Endpoint, AutoCloseable {
     private final RunningJob.Environment environment;
+    private final ReplacedDataUpkeep upkeep;
     private final Optional<BackgroundTask> recovery;
     /** The latest backup job under true, and the latest other job under false. */
     private final Map<Boolean, RunningJob> jobs = new HashMap<>();
@@ -39,9 +43,8 @@ public final class VolumeBackups implements Endpoint, AutoCloseable {
                 programs,
                 tls,
                 localFiles,
-                new ReplacedData(
-                        host.paths().agent().resolve("backup/replaced"),
-                        host.roots().standard()));
+                new ReplacedData(host.paths().agent().resolve("..").normalize(), InstantSource.system()));
+        this.upkeep = new ReplacedDataUpkeep(environment.replaced());
         PodFreeze.thawLeftOver(host.paths().run());
         this.recovery = new BackupHooks(host).resume();
     }
@@ -79,7 +82,7 @@ public final class VolumeBackups implements Endpoint, AutoCloseable {
     @Override
     public synchronized void close() {
         recovery.ifPresent(BackgroundTask::close);
-        environment.replaced().close();
+        upkeep.close();
         jobs.values().forEach(RunningJob::cancel);
     }
 }

@@ -5,6 +5,8 @@ import io.kvorum.files.Directories;
 import io.kvorum.kubelet.linux.ProjectQuota;
 import io.kvorum.kubelet.volume.LocalPathDirectories;
 import io.kvorum.kubelet.volume.LocalPathDirectory;
+import io.kvorum.nodestate.replaced.Origin;
+import io.kvorum.nodestate.replaced.ReplacedData;
 import io.kvorum.replication.VolumePaths;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.DiskReserve;
@@ -66,14 +68,14 @@ final class VolumeRestore {
                 restartPods(item);
                 if (staged.hasReplacedData()) {
                     ProjectQuota.release(staged.previous());
-                    replaced.keep(
-                            staged.previous(),
-                            context.locate(item).root(),
-                            "%s_%.150s_%.8s"
-                                    .formatted(
-                                            item.volume().namespace(),
-                                            item.volume().claim(),
-                                            request(item).id()));
+                    new ReplacedVolume(context.host(), replaced)
+                            .keep(
+                                    staged.previous(),
+                                    context.locate(item).root(),
+                                    Origin.of(
+                                            Origin.Kind.REPLACED_VOLUME,
+                                            item.volume().claimKey()),
+                                    request(item).id());
                 }
                 staged.delete();
             }

@@ -48,7 +48,7 @@ class DirectionsTest {
         modules.put("process", Set.of("model"));
         modules.put("apimachinery", Set.of("model"));
         modules.put("pki", Set.of("model", "files"));
-        modules.put("nodestate", Set.of("files", "pki"));
+        modules.put("nodestate", Set.of("model", "process", "files", "pki"));
         modules.put("http", Set.of("model"));
         modules.put("tunnel", Set.of("model", "http"));
         modules.put("restic", Set.of("model", "process", "files", "http"));

@@ -1,0 +1,71 @@
+package io.kvorum.nodestate.replaced;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The origin of kept data.
+ *
+ * @param subject {@code NAMESPACE/CLAIM} for the data of a volume, and otherwise a short name such as {@code etcd}
+ * @param details what a restore needs; a few kilobytes at most, and no secrets
+ */
+public record Origin(Kind kind, String subject, Map<String, String> details) {
+    /** A detail of volumes: the PersistentVolume as JSON. */
+    public static final String VOLUME = "volume";
+
+    /** A detail of volumes: the labels of the claim, as a JSON object. */
+    public static final String CLAIM_LABELS = "claimLabels";
+
+    /** A detail of a replicated copy that is a directory: the name of the file or device link that holds the file system. */
+    public static final String IMAGE = "image";
+
+    /** A detail of a replicated copy: {@code true} if it may lack writes that the other copy has. */
+    public static final String OUTDATED = "outdated";
+
+    /** The reason why the data is no longer in use. The names are part of the stored format. */
+    public enum Kind {
+        /** The directory of a deleted local-path volume. */
+        DELETED_VOLUME,
+        /** The directory of a volume that a restore has replaced. */
+        REPLACED_VOLUME,
+        /** A copy of a replicated volume, as an image of its file system. */
+        REPLICATED_COPY,
+        /** Blocks of a replicated copy that were overwritten. */
+        OVERWRITTEN_BLOCKS,
+        /** A datastore that was set aside. */
+        DATASTORE,
+        /** Snapshots, keys and other files, and data whose description was lost. */
+        OTHER
+    }
+
+    public Origin {
+        details = Collections.unmodifiableMap(new TreeMap<>(details));
+    }
+
+    public static Origin of(Kind kind, String subject) {
+        return new Origin(kind, subject, Map.of());
+    }
+
+    /** Returns the namespace of the claim; empty for data that belongs to no claim. */
+    public String namespace() {
+        return subject.substring(0, Math.max(0, subject.indexOf('/')));
+    }
+
+    public String detail(String key) {
+        return details.getOrDefault(key, "");
+    }
+
+    /** Returns the file name of the data, from which {@link #ofName} recovers the subject. */
+    String name(String id) {
+        return "%.214s_%.8s".formatted(subject.replace('/', '_'), id).replaceAll("[^-\\w.]|^\\.", "-");
+    }
+
+    /** Describes data that has no readable description, such as the data that release 1.1 has kept. */
+    static Origin ofName(String name, boolean isDirectory) {
+        String[] parts = name.split("_");
+        return parts.length == 3 && isDirectory
+                ? of(Kind.REPLACED_VOLUME, parts[0] + "/" + parts[1])
+                : of(Kind.OTHER, parts.length == 3 ? parts[0] + "/" + parts[1] : name);
+    }
+}
