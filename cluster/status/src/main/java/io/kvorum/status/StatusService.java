@@ -12,6 +12,7 @@ import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
 import io.kvorum.snapshots.SnapshotHealth;
 import io.kvorum.status.ClusterStatus.Certificate;
+import io.kvorum.status.workload.ClaimMonitor;
 import io.kvorum.status.workload.HelmChartMonitor;
 import io.kvorum.status.workload.ObjectSource;
 import io.kvorum.status.workload.ServiceMonitor;
@@ -115,6 +116,8 @@ public final class StatusService implements ServerComponent {
                                         StatusSource.ofProblems(
                                                 "Services",
                                                 new ServiceMonitor(server.objects(), System::nanoTime)::check),
+                                        StatusSource.ofProblems(
+                                                "claims", new ClaimMonitor(server.objects(), System::nanoTime)::check),
                                         StatusSource.ofProblems(
                                                 "HelmCharts",
                                                 new HelmChartMonitor(server.objects(), System::nanoTime)::check)),

@@ -37,6 +37,8 @@ public enum ProblemKind {
     NODE_CORDONED("NodeCordoned", ADVICE, NODE),
     WORKLOADS_UNKNOWN("WorkloadsUnknown", WARNING, CLUSTER),
     WORKLOAD_UNAVAILABLE("WorkloadUnavailable", CRITICAL, TENANT),
+    CLAIM_TERMINATING("ClaimTerminating", CRITICAL, TENANT),
+    CLAIM_LOST("ClaimLost", WARNING, TENANT),
     SERVICE_WITHOUT_ENDPOINTS("ServiceWithoutEndpoints", CRITICAL, TENANT),
     SERVICE_WITHOUT_ADDRESS("ServiceWithoutAddress", WARNING, TENANT),
     HELM_CHART_FAILED("HelmChartFailed", WARNING, TENANT),

@@ -78,6 +78,16 @@ record Remedy(String action, String check, String command) {
                         "If the pod's node is down, start it. Otherwise, read the pod's events and logs; `k3s doctor` prints the commands.",
                         "workloads",
                         "kubectl get deployments,statefulsets,daemonsets -A");
+            case CLAIM_TERMINATING ->
+                new Remedy(
+                        "A deletion cannot be cancelled. At a convenient time, stop the claim's pods, and recover the data as the message says. If the deletion is intended, delete the pods.",
+                        "workloads",
+                        "kubectl get pvc -A");
+            case CLAIM_LOST ->
+                new Remedy(
+                        "Recover the data as the message says. If the pod needs no earlier data, create the claim.",
+                        "workloads",
+                        "k3s backup list --deleted");
             case SERVICE_WITHOUT_ENDPOINTS ->
                 new Remedy(
                         "Compare the Service's selector with the pods' labels, scale its workload up, or delete the Service.",

@@ -62,8 +62,12 @@ public record Availability(
         if (ofNode.isPresent() || pod.reason().isEmpty()) {
             return ofNode.map(outage -> startingNoLaterThan(outage, pod.unreadySince()));
         }
-        return Optional.of(new Outage(
-                "pod %s is in state %s".formatted(pod.name(), pod.reason()), age(pod.unreadySince()), false));
+        String cause = pod.claims().stream()
+                .flatMap(claim -> objects.claims().loss(claim).stream())
+                .findFirst()
+                .map(loss -> "needs " + loss)
+                .orElse("is in state " + pod.reason());
+        return Optional.of(new Outage("pod " + pod.name() + " " + cause, age(pod.unreadySince()), false));
     }
 
     private Optional<Outage> nodeOutage(PodSummary pod) {

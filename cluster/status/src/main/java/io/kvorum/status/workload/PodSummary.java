@@ -5,6 +5,7 @@ import static io.kvorum.status.workload.ObjectFields.time;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -16,13 +17,15 @@ import tools.jackson.databind.JsonNode;
  * @param node empty if it is not scheduled
  * @param reason why it is not ready, such as {@code CrashLoopBackOff}; empty if it is ready
  * @param unreadySince null if it is ready, or the time is invalid
+ * @param claims see {@link Claims#usedBy}
  */
 record PodSummary(
         String name,
         String controller,
         String node,
         String reason,
-        @Nullable Instant unreadySince) {
+        @Nullable Instant unreadySince,
+        List<String> claims) {
     static PodSummary of(JsonNode pod) {
         JsonNode metadata = pod.path("metadata");
         JsonNode ready = ObjectFields.condition(pod, "Ready");
@@ -41,7 +44,8 @@ record PodSummary(
                 metadata.hasNonNull("deletionTimestamp") ? "Terminating" : isReady ? "" : reason(pod),
                 Stream.concat(deletion, Stream.ofNullable(isReady ? null : transition))
                         .min(Comparator.naturalOrder())
-                        .orElse(null));
+                        .orElse(null),
+                Claims.usedBy(pod));
     }
 
     /** Omits the messages, which can quote the pod's configuration, because notifications send the reason to other systems. */

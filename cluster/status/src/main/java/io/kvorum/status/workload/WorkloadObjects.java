@@ -14,9 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The workloads, their pods and the nodes at one moment. Immutable. */
+/** The workloads, their pods and claims, and the nodes at one moment. Immutable. */
 public final class WorkloadObjects {
     private final List<Workload> workloads;
+    private final Claims claims;
     private final Map<String, List<PodSummary>> podsByWorkload = new HashMap<>();
     private final Map<String, NodeReadiness> nodes = new HashMap<>();
     private final Map<String, @Nullable Instant> heartbeats = new HashMap<>();
@@ -40,7 +41,12 @@ public final class WorkloadObjects {
     }
 
     private WorkloadObjects(
-            List<Workload> all, List<PodSummary> pods, List<NodeReadiness> nodes, List<Heartbeat> leases) {
+            List<Workload> all,
+            List<PodSummary> pods,
+            List<NodeReadiness> nodes,
+            List<Heartbeat> leases,
+            Claims claims) {
+        this.claims = claims;
         this.workloads = all.stream()
                 .filter(each -> each.parent().isEmpty() && each.desired() > 0)
                 .toList();
@@ -63,18 +69,23 @@ public final class WorkloadObjects {
         var pods = source.summaries("", "pods", "", PodSummary::of);
         var nodes = source.summaries("", "nodes", "", NodeReadiness::of);
         var leases = source.summaries("coordination.k8s.io", "leases", "kube-node-lease", Heartbeat::of);
+        var claims = Claims.reader(source);
         return () -> {
             List<Workload> all = new ArrayList<>();
             for (Callable<List<Workload>> kind : kinds) {
                 all.addAll(kind.call());
             }
-            return new WorkloadObjects(all, pods.call(), nodes.call(), leases.call());
+            return new WorkloadObjects(all, pods.call(), nodes.call(), leases.call(), claims.call());
         };
     }
 
     /** Returns the workloads that should have a pod, without the ReplicaSets that have a controller. */
     List<Workload> workloads() {
         return workloads;
+    }
+
+    Claims claims() {
+        return claims;
     }
 
     List<PodSummary> podsOf(Workload workload) {
