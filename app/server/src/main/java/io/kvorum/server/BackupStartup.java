@@ -6,7 +6,9 @@ import io.kvorum.backups.Backups;
 import io.kvorum.backups.SnapshotCopies;
 import io.kvorum.kubelet.Kubelet;
 import io.kvorum.membership.ClusterMembership;
+import io.kvorum.membership.EtcdMemberManager;
 import io.kvorum.model.UrlHost;
+import io.kvorum.model.linux.DiskThresholds;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.ServerToken;
@@ -62,6 +64,12 @@ record BackupStartup(ServerConfig config, ServerCertificates certificates, Serve
                 api::summaries,
                 () -> Server.client("k3s-backup", api, identity),
                 membership::otherFullServers,
+                () -> membership.fullServers().stream()
+                        .map(each -> EtcdMemberManager.nodeOf(each.name()))
+                        .toList(),
+                config.runsAgent()
+                        ? KubeletStartup.diskThresholds(config.dataDir(), config.node())
+                        : DiskThresholds.DEFAULT,
                 ServerToken.hash(certificates.serverCaPem()),
                 api.revokedNodes()::holder,
                 () -> Trust.forServers(certificates.serverAuthorities(), identity),

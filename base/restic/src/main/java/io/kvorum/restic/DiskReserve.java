@@ -1,24 +1,42 @@
 package io.kvorum.restic;
 
+import io.kvorum.model.linux.DiskThresholds;
 import java.nio.file.Path;
 
-/** The free space that backups and restores leave on a disk. */
-public enum DiskReserve {
-    /** For a volume's own file system, which its data may fill. */
-    NONE(0),
-    /** For a few temporary packs. */
-    MINIMUM(0),
-    /** For what must succeed when volume data has reached the standard reserve. */
-    REDUCED(6),
-    /** Stays above the 5 % at which the kubelet evicts pods. */
-    STANDARD(7);
-
+/** The free space that backups and restores leave on a disk. Immutable. */
+public final class DiskReserve {
     private static final long SPARE_BYTES = 64L << 20;
 
-    private final int percent;
+    /** For a volume's own file system, which its data may fill. */
+    public static final DiskReserve NONE = new DiskReserve(0, 0, DiskThresholds.DEFAULT);
+    /** For a few temporary packs. */
+    public static final DiskReserve MINIMUM = new DiskReserve(SPARE_BYTES, 0, DiskThresholds.DEFAULT);
+    /** For what must succeed when volume data has reached the standard reserve. */
+    public static final DiskReserve REDUCED = new DiskReserve(SPARE_BYTES, 1, DiskThresholds.DEFAULT);
+    /** For volume data. */
+    public static final DiskReserve STANDARD = new DiskReserve(SPARE_BYTES, 2, DiskThresholds.DEFAULT);
 
-    DiskReserve(int percent) {
-        this.percent = percent;
+    private final long spareBytes;
+    private final int marginPercent;
+    private final DiskThresholds thresholds;
+
+    /** @param marginPercent the distance from the eviction threshold; 0 to ignore that threshold */
+    private DiskReserve(long spareBytes, int marginPercent, DiskThresholds thresholds) {
+        this.spareBytes = spareBytes;
+        this.marginPercent = marginPercent;
+        this.thresholds = thresholds;
+    }
+
+    /** Returns this reserve for a kubelet whose thresholds may differ from the default. */
+    public DiskReserve above(DiskThresholds configured) {
+        return new DiskReserve(spareBytes, marginPercent, configured);
+    }
+
+    /** Returns true if these bytes would start the garbage collection of images, which a site may be unable to pull again. */
+    public boolean startsImageGc(Path directory, long bytes) {
+        long free = directory.toFile().getUsableSpace();
+        long threshold = thresholds.imageGc(directory.toFile().getTotalSpace());
+        return free >= threshold && free - bytes < threshold + spareBytes;
     }
 
     public long availableBytes(Path directory) {
@@ -43,6 +61,11 @@ public enum DiskReserve {
     }
 
     private long reservedBytes(Path directory) {
-        return this == NONE ? 0 : SPARE_BYTES + directory.toFile().getTotalSpace() / 100 * percent;
+        return reservedOf(directory.toFile().getTotalSpace());
+    }
+
+    public long reservedOf(long capacityBytes) {
+        return spareBytes
+                + (marginPercent == 0 ? 0 : thresholds.eviction(capacityBytes) + capacityBytes / 100 * marginPercent);
     }
 }

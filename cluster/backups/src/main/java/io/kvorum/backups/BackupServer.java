@@ -2,6 +2,7 @@ package io.kvorum.backups;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.http.client.ServerClient;
+import io.kvorum.model.linux.DiskThresholds;
 import io.kvorum.restic.ServerCall;
 import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshots.SnapshotSettings;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param content null if the datastore is external
  * @param password the server token's current password
  * @param client an in-process client for the node proxy
+ * @param serverNames the node names of all servers but the witnesses
  * @param caHash of the server CA
  * @param holders distinguishes the hosts that have had a node name
  * @param tls authenticates to other servers
@@ -45,6 +47,8 @@ public record BackupServer(
         ObjectSource objects,
         Supplier<KubernetesClient> client,
         Supplier<List<String>> otherServers,
+        Supplier<List<String>> serverNames,
+        DiskThresholds disk,
         String caHash,
         UnaryOperator<String> holders,
         Supplier<SSLContext> tls,

@@ -7,6 +7,7 @@ import io.kvorum.backups.repository.RepositorySetup;
 import io.kvorum.backups.restore.Restores;
 import io.kvorum.backups.state.ClusterLock;
 import io.kvorum.backups.storage.BandwidthLimit;
+import io.kvorum.backups.storage.DiskShare;
 import io.kvorum.backups.storage.Targets;
 import io.kvorum.client.NodeProxyRequest;
 import io.kvorum.files.Directories;
@@ -47,7 +48,12 @@ public final class Backups implements ServerComponent {
     public Backups(BackupSettings settings, BackupServer server, PrometheusRegistry metrics) {
         Path directory = server.snapshots().serverDirectory();
         var host = new Targets.Host(
-                server.name(), directory, server.programs(), directory.resolve("backup/tmp"), settings.isDrill());
+                server.name(),
+                directory,
+                server.programs(),
+                directory.resolve("backup/tmp"),
+                settings.isDrill(),
+                new DiskShare.Rules(server.disk(), settings.hasDefault()));
         var targets = new Targets(
                 host,
                 settings.targets(),

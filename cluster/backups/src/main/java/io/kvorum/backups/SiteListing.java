@@ -48,8 +48,8 @@ public record SiteListing(List<SiteSummary> sites) {
         if (!target.isS3() && !Files.isDirectory(Path.of(target.text()))) {
             throw new IOException(target + " is not a directory");
         }
-        var host = new Targets.Host(
-                "", Path.of("/"), Path.of("/"), Path.of(System.getenv().getOrDefault("TMPDIR", "/var/tmp")), true);
+        var host = Targets.Host.reading(
+                Path.of("/"), Path.of("/"), Path.of(System.getenv().getOrDefault("TMPDIR", "/var/tmp")));
         try (OpenTarget opened =
                 new Targets(host, List.of(target), new BandwidthLimit(0), () -> s3, _ -> List.of()).open(target)) {
             return read(opened.locations().getFirst().files(), now);

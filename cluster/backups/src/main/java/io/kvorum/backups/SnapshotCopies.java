@@ -96,7 +96,7 @@ public final class SnapshotCopies implements ServerComponent {
         Directories.createPrivate(incoming);
         try {
             from.with("name", name).download((length, content) -> {
-                DiskReserve.STANDARD.require(incoming, length);
+                DiskReserve.STANDARD.above(server.disk()).require(incoming, length);
                 Files.copy(content, file);
             });
             if (!SnapshotCatalogue.isIntact(file)) {

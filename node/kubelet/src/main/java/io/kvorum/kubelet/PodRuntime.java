@@ -186,7 +186,8 @@ final class PodRuntime implements AutoCloseable {
                 () -> running.getCount() == 0 ? Optional.of(pods()) : Optional.empty(),
                 runtime.cri(),
                 runtime.cgroupDriver(),
-                probeResults.pauses());
+                probeResults.pauses(),
+                config.limits().diskThresholds());
     }
 
     PodWorkers workers() {

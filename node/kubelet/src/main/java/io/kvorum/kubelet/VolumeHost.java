@@ -6,6 +6,7 @@ import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.probe.ProbePauses;
 import io.kvorum.kubelet.volume.LocalPathRoots;
+import io.kvorum.model.linux.DiskThresholds;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -21,4 +22,5 @@ public record VolumeHost(
         Supplier<Optional<List<Pod>>> pods,
         CriClient cri,
         CgroupDriver cgroupDriver,
-        ProbePauses probes) {}
+        ProbePauses probes,
+        DiskThresholds disk) {}

@@ -102,7 +102,9 @@ final class GroupBackup {
             try (freeze) {
                 for (VolumePasses volume : volumes) {
                     var spool = new UploadSpool(
-                            context.restic(volume.item()), freeze.during(volume.equals(volumes.getLast())));
+                            context.restic(volume.item()),
+                            context.host().disk(),
+                            freeze.during(volume.equals(volumes.getLast())));
                     snapshots.add(new Spooled(volume, volume.runFinal(spool, freeze::requireUnexpired), spool));
                 }
             }

@@ -1,5 +1,6 @@
 package io.kvorum.volumebackup;
 
+import io.kvorum.model.linux.DiskThresholds;
 import io.kvorum.restic.DiskCalls;
 import io.kvorum.restic.DiskReserve;
 import io.kvorum.restic.RepositoryFiles;
@@ -29,14 +30,16 @@ final class UploadSpool extends Subtree {
     }
 
     private final Path directory;
+    private final DiskReserve reserve;
     private final Reading reading;
     private final DiskCalls disk = new DiskCalls();
     /** In the order of arrival, so that no index reaches the target before its packs. */
     private final Queue<String> names = new ConcurrentLinkedQueue<>();
 
-    UploadSpool(Restic restic, Reading reading) {
+    UploadSpool(Restic restic, DiskThresholds thresholds, Reading reading) {
         super(restic.files(), "");
         this.directory = restic.scratch();
+        this.reserve = DiskReserve.STANDARD.above(thresholds);
         this.reading = reading;
     }
 
@@ -55,7 +58,8 @@ final class UploadSpool extends Subtree {
             reading.ends();
         }
         if (name.startsWith("locks/")
-                || (name.startsWith("data/") && !DiskReserve.STANDARD.allows(directory, length))) {
+                || (name.startsWith("data/")
+                        && (!reserve.allows(directory, length) || reserve.startsImageGc(directory, length)))) {
             super.write(name, length, content);
         } else {
             disk.call(

@@ -148,7 +148,9 @@ final class VolumeRestore {
         if (!Files.isDirectory(root)) {
             Directories.createPrivate(root);
         }
-        DiskReserve reserve = root.startsWith(VolumePaths.RUN) ? DiskReserve.NONE : DiskReserve.STANDARD;
+        DiskReserve reserve = root.startsWith(VolumePaths.RUN)
+                ? DiskReserve.NONE
+                : DiskReserve.STANDARD.above(context.host().disk());
         // restic continues an interrupted download.
         if (!Files.exists(staged.data(), LinkOption.NOFOLLOW_LINKS)) {
             reserve.require(root, request(item).bytes());

@@ -141,12 +141,10 @@ final class BackupFlags {
                 .under(S3Options.of(s3.given()));
         Logging.start(false);
         // Not /tmp, which is often in memory.
-        var host = new Targets.Host(
-                "",
+        var host = Targets.Host.reading(
                 directory,
                 KubeletStartup.bundledPrograms(),
-                Path.of(System.getenv().getOrDefault("TMPDIR", "/var/tmp")),
-                true);
+                Path.of(System.getenv().getOrDefault("TMPDIR", "/var/tmp")));
         try (var opened = new OfflineTarget(target(), text, options, host)) {
             return work.run(opened);
         } catch (IOException | EnvironmentFailed | IllegalArgumentException e) {

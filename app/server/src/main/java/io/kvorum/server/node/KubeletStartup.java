@@ -22,6 +22,7 @@ import io.kvorum.kubelet.volume.VolumeDisks;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Version;
 import io.kvorum.model.health.NodeMonitor;
+import io.kvorum.model.linux.DiskThresholds;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.overlay.FlannelSettings;
 import io.kvorum.network.overlay.OverlayConfig;
@@ -128,6 +129,12 @@ public final class KubeletStartup {
      */
     public static void validate(Path dataDir, NodeSettings node) {
         KubeletConfig.Limits.of(kubeletSettings(node, NodePaths.under(dataDir)));
+    }
+
+    /** Returns the thresholds of the node's kubelet, which need not run yet. */
+    public static DiskThresholds diskThresholds(Path dataDir, NodeSettings node) {
+        return KubeletConfig.Limits.of(kubeletSettings(node, NodePaths.under(dataDir)))
+                .diskThresholds();
     }
 
     static NodePaths paths(Path dataDir, NodeSettings node) {

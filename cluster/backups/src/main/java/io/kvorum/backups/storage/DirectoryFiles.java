@@ -3,6 +3,7 @@ package io.kvorum.backups.storage;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.DataMount;
 import io.kvorum.files.Directories;
+import io.kvorum.model.linux.DiskThresholds;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.DiskCalls;
 import io.kvorum.restic.DiskReserve;
@@ -36,10 +37,17 @@ public final class DirectoryFiles implements RepositoryFiles {
     private final Path root;
     private final List<Path> otherFileSystems;
     private final BandwidthLimit bandwidth;
+    private final DiskThresholds thresholds;
     private final DiskCalls disk = new DiskCalls();
 
     /** @param otherFileSystems directories whose file systems the root must not be on. If there are none, a missing root is created. */
     public DirectoryFiles(Path root, List<Path> otherFileSystems, BandwidthLimit bandwidth) {
+        this(root, otherFileSystems, bandwidth, DiskThresholds.DEFAULT);
+    }
+
+    /** Creates a directory on a disk that the kubelet watches. */
+    DirectoryFiles(Path root, List<Path> otherFileSystems, BandwidthLimit bandwidth, DiskThresholds thresholds) {
+        this.thresholds = thresholds;
         this.root = root;
         this.otherFileSystems = otherFileSystems;
         this.bandwidth = bandwidth;
@@ -63,6 +71,29 @@ public final class DirectoryFiles implements RepositoryFiles {
 
     long freeBytes() throws IOException {
         return disk.call(LIMIT, () -> DiskReserve.STANDARD.availableBytes(root));
+    }
+
+    DiskShare share(DiskShare.Rules rules) throws IOException {
+        return disk.call(LIMIT, () -> {
+            File existing = root.toFile();
+            while (!existing.exists()) {
+                existing = existing.getParentFile();
+            }
+            return rules.apply(usedBytes(root.toFile()), existing.getUsableSpace(), existing.getTotalSpace());
+        });
+    }
+
+    /** Tolerates files that vanish meanwhile. */
+    private static long usedBytes(File file) {
+        File[] children = file.listFiles();
+        return children == null
+                ? file.length()
+                : Stream.of(children).mapToLong(DirectoryFiles::usedBytes).sum();
+    }
+
+    boolean isApartFrom(String directory) throws IOException {
+        return disk.call(
+                LIMIT, () -> !BlockDevices.OF_HOST.areShared(root, Path.of("/").resolve(directory)));
     }
 
     @Override
@@ -95,7 +126,9 @@ public final class DirectoryFiles implements RepositoryFiles {
             }
             Directories.createPrivate(root.resolve(PARTIAL));
             // When volumes have filled the disk, the manifest and a prune still succeed.
-            (name.matches("volumes/[^/]+/data/.*") ? DiskReserve.STANDARD : DiskReserve.REDUCED).require(root, length);
+            (name.matches("volumes/[^/]+/data/.*") ? DiskReserve.STANDARD : DiskReserve.REDUCED)
+                    .above(thresholds)
+                    .require(root, length);
             if (!Files.exists(root.resolve(name))) {
                 create(root.resolve(name), length, content);
             }

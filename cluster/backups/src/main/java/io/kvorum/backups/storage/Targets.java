@@ -13,6 +13,7 @@ import io.kvorum.snapshots.S3Options;
 import io.kvorum.supervisor.RequestRejected;
 import io.kvorum.supervisor.Route;
 import java.io.ByteArrayInputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
@@ -29,6 +30,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,10 +40,21 @@ public final class Targets {
     private static final String PATH = "/v1-k3s/backup-files";
 
     /** This server. {@code scratch} is the parent of temporary directories. A drill and a command only read. */
-    public record Host(String name, Path serverDirectory, Path programs, Path scratch, boolean isReadOnly) {}
+    public record Host(
+            String name, Path serverDirectory, Path programs, Path scratch, boolean isReadOnly, DiskShare.Rules disk) {
+        /** Returns the host of a command. */
+        public static Host reading(Path serverDirectory, Path programs, Path scratch) {
+            return new Host("", serverDirectory, programs, scratch, true, DiskShare.Rules.CONFIGURED);
+        }
+    }
 
     /** A server's response about its directory; see {@link Location}. */
-    record Offer(String server, String problem, long freeBytes) {}
+    record Offer(
+            String server,
+            String problem,
+            long freeBytes,
+            @Nullable DiskShare share,
+            boolean isApart) {}
 
     private final Host host;
     private final BandwidthLimit bandwidth;
@@ -61,7 +74,12 @@ public final class Targets {
         this.s3 = s3;
         this.otherServers = otherServers;
         directories.put(
-                "peers", new DirectoryFiles(peersDirectory(host.serverDirectory()), List.of(), new BandwidthLimit(0)));
+                "peers",
+                new DirectoryFiles(
+                        peersDirectory(host.serverDirectory()),
+                        List.of(),
+                        new BandwidthLimit(0),
+                        host.disk().thresholds()));
         List<Path> ownDisks = Stream.of(Path.of("/"), host.serverDirectory())
                 .filter(Files::exists)
                 .toList();
@@ -82,8 +100,7 @@ public final class Targets {
     public OpenTarget open(BackupTarget target) throws IOException {
         Path scratch = host.scratch().resolve(UUID.randomUUID().toString());
         BucketFiles bucket = target.isS3() ? new BucketFiles(target.s3Settings(s3.get()), bandwidth, scratch) : null;
-        List<Location> locations =
-                bucket == null ? onServers(target) : List.of(new Location("", guarded(bucket), "", 0));
+        List<Location> locations = bucket == null ? onServers(target) : List.of(Location.ofBucket(guarded(bucket)));
         Directories.createPrivate(scratch);
         return new OpenTarget(target, locations, host.programs(), scratch, bucket == null ? () -> {} : bucket::close);
     }
@@ -116,44 +133,71 @@ public final class Targets {
                 };
     }
 
-    private Offer offer(DirectoryFiles files) throws IOException {
-        return new Offer(host.name(), files.check(!host.isReadOnly()), files.freeBytes());
+    /** Returns this server's part of the target {@code peers}. */
+    public DiskShare ownShare() throws IOException {
+        return directory(BackupTarget.PEERS.text()).share(host.disk());
+    }
+
+    /** Returns true if this server stores backups on a disk that is getting full. Unlike {@link #ownShare}, it lists no files. */
+    public boolean isOwnDiskTight() {
+        File directory = peersDirectory(host.serverDirectory()).toFile();
+        return directory.exists() && host.disk().isTight(directory.getUsableSpace(), directory.getTotalSpace());
+    }
+
+    private Offer offer(String target) throws IOException {
+        DirectoryFiles files = directory(target);
+        String problem = files.check(!host.isReadOnly());
+        DiskShare share = target.equals(BackupTarget.PEERS.text()) ? ownShare() : null;
+        return new Offer(
+                host.name(),
+                problem,
+                share == null ? files.freeBytes() : Math.max(0, share.spareBytes()),
+                share,
+                false);
     }
 
     private List<Location> onServers(BackupTarget target) throws IOException {
         DirectoryFiles own = directory(target.text());
-        Offer local = offer(own);
-        List<Location> locations =
-                new ArrayList<>(List.of(new Location(host.name(), guarded(own), local.problem(), local.freeBytes())));
+        Offer local = offer(target.text());
+        List<Location> locations = new ArrayList<>(List.of(new Location(
+                host.name(), guarded(own), local.problem(), local.freeBytes(), local.share(), own::isApartFrom)));
         boolean hasAllOffers = true;
         for (ServerCall server :
                 otherServers.apply(PATH + "?target=" + URLEncoder.encode(target.text(), StandardCharsets.UTF_8))) {
             try {
                 Offer offer = server.get(Offer.class);
                 locations.add(new Location(
-                        offer.server(), guarded(new RemoteFiles(server)), offer.problem(), offer.freeBytes()));
+                        offer.server(),
+                        guarded(new RemoteFiles(server)),
+                        offer.problem(),
+                        offer.freeBytes(),
+                        offer.share(),
+                        directory -> server.with("beside", directory)
+                                .get(Offer.class)
+                                .isApart()));
             } catch (IOException | BackupFailed e) {
                 LOG.atDebug().setCause(e).log("a server does not offer the backup target");
                 hasAllOffers = false;
             }
         }
         if (!hasAllOffers && locations.stream().noneMatch(each -> each.problem().isEmpty())) {
-            locations.replaceAll(each -> new Location(
-                    each.server(),
-                    each.files(),
-                    each.problem() + ". Not all servers have responded, and one of those may have it",
-                    each.freeBytes()));
+            locations.replaceAll(each -> each.withProblem(
+                    each.problem() + ". Not all servers have responded, and one of those may have it"));
         }
         locations.sort(Comparator.comparing(Location::server));
         return locations;
     }
 
     private void serve(Exchange exchange) throws IOException {
-        DirectoryFiles files = directory(exchange.query().first("target").orElse(""));
+        String target = exchange.query().first("target").orElse("");
+        DirectoryFiles files = directory(target);
+        Optional<String> beside = exchange.query().first("beside");
         if (exchange.query().first("operation").isPresent()) {
             new FileEndpoint(guarded(files)).handle(exchange);
+        } else if (beside.isPresent()) {
+            ServerJson.respond(exchange, 200, new Offer(host.name(), "", 0, null, files.isApartFrom(beside.get())));
         } else {
-            ServerJson.respond(exchange, 200, offer(files));
+            ServerJson.respond(exchange, 200, offer(target));
         }
     }
 

@@ -3,6 +3,7 @@ package io.kvorum.kubelet.config;
 import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.kvorum.kubelet.image.ImageGcPolicy;
 import io.kvorum.model.IpFamily;
+import io.kvorum.model.linux.DiskThresholds;
 import io.kvorum.network.dns.DnsConfig;
 import io.kvorum.network.overlay.FlannelSettings;
 import io.kvorum.network.proxy.ControlPlaneAccess;
@@ -276,6 +277,18 @@ public record KubeletConfig(
                     Math.min(low, high),
                     settings.get(KubeletOptions.MINIMUM_IMAGE_TTL_DURATION),
                     settings.get(KubeletOptions.IMAGE_MAXIMUM_GC_AGE));
+        }
+
+        public DiskThresholds diskThresholds() {
+            List<ThresholdValue> disk = eviction.thresholds().stream()
+                    .filter(each ->
+                            each.signal().isInBytes() && each.signal().condition() == EvictionSignal.Condition.DISK)
+                    .map(Threshold::least)
+                    .toList();
+            return new DiskThresholds(
+                    disk.stream().mapToLong(ThresholdValue::count).max().orElse(0),
+                    disk.stream().mapToDouble(ThresholdValue::share).max().orElse(0),
+                    (100 - images.highPercent()) / 100.0);
         }
 
         /** Returns the option's value, or its default if it is not set. */
