@@ -63,6 +63,7 @@ nav:
       - docs/reference/limits.md
   - "Reference: cluster":
       - docs/reference/failover.md
+      - docs/reference/consistency.md
       - docs/reference/restarts.md
       - docs/reference/sites.md
       - docs/reference/load-balancer.md

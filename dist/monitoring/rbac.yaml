@@ -5,6 +5,8 @@ kind: ServiceAccount
 metadata:
   name: prometheus
   namespace: kube-system
+  annotations:
+    kvorum.io/allow-stale-reads: "true"
 ---
 apiVersion: v1
 kind: Secret

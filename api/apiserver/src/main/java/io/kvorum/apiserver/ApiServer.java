@@ -1,5 +1,6 @@
 package io.kvorum.apiserver;
 
+import io.kvorum.apiserver.stale.StaleReads;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.AdmissionChain;
@@ -197,6 +198,7 @@ public final class ApiServer implements Endpoint, AutoCloseable {
                 timeLimit,
                 routes,
                 authorizer,
+                new StaleReads(registry),
                 pages(),
                 connections,
                 resources);

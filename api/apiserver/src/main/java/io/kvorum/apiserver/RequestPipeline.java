@@ -1,5 +1,6 @@
 package io.kvorum.apiserver;
 
+import io.kvorum.apiserver.stale.StaleReads;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apiserver.audit.Audit;
@@ -49,6 +50,7 @@ final class RequestPipeline implements Endpoint {
             RequestTimeout timeLimit,
             RoutingTable routes,
             Authorizer authorizer,
+            StaleReads staleReads,
             NonResourceHandler pages,
             Connections connections,
             ResourceHandler resources) {}
@@ -218,7 +220,7 @@ final class RequestPipeline implements Endpoint {
             case Route.Rejected rejected -> throw new ApiException(rejected.status());
             case Route.Aggregated aggregated ->
                 longRequests.during(() -> aggregated.api().answer(authorized, exchange));
-            case Route.NonResource _ -> stages.pages().handle(exchange);
+            case Route.NonResource _ -> stages.pages().handle(exchange, () -> stages.staleReads().areToleratedBy(authorized));
             case Route.Resource resource
             when authorized.request().subresource().equals("proxy") -> {
                 stages.resources().admitConnection(resource, authorized, exchange);

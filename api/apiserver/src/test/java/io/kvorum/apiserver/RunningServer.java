@@ -2,6 +2,7 @@ package io.kvorum.apiserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.apiserver.discovery.HealthCheck;
 import io.kvorum.apiserver.admission.AdmissionSettings;
 import io.kvorum.apiserver.admission.optional.AdmissionArguments;
 import io.kvorum.apiserver.admission.plugin.NodeTolerationDefaults;
@@ -100,12 +101,17 @@ final class RunningServer implements AutoCloseable {
     }
 
     RunningServer(Path directory, Map<String, String> arguments, ApiServerConfig.Limits limits) throws Exception {
+        this(directory, arguments, limits, new SingleMemberLog());
+    }
+
+    RunningServer(Path directory, Map<String, String> arguments, ApiServerConfig.Limits limits, SingleMemberLog log)
+            throws Exception {
         InstantSource clock = InstantSource.system();
         clientCa = CertificateAuthority.openOrCreate(directory, "client-ca", "client-ca", clock);
         serverCa = CertificateAuthority.openOrCreate(directory, "server-ca", "server-ca", clock);
         CertificateAuthority frontProxyCa =
                 CertificateAuthority.openOrCreate(directory, "request-header-ca", "request-header-ca", clock);
-        store = EmbeddedStore.open(EngineConfig.in(directory.resolve("db")), new SingleMemberLog(), clock);
+        store = EmbeddedStore.open(EngineConfig.in(directory.resolve("db")), log, clock);
         registry =
                 new Registry(store, new ServedKinds(KINDS), clock, new SecureRandom(), RegistryConfiguration.STANDARD);
         registry.start();
@@ -151,7 +157,7 @@ final class RunningServer implements AutoCloseable {
                         new PrometheusRegistry(),
                         clock,
                         new SecureRandom(),
-                        List.of(),
+                        List.of(HealthCheck.ofWrites("etcd", "no quorum", () -> store.status().quorumLostAt() == null)),
                         tasks));
         api.start();
         listener = listener(api, LeafProfile.server("server", List.of("127.0.0.1", "localhost")));

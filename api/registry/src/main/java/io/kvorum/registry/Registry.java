@@ -1,5 +1,8 @@
 package io.kvorum.registry;
 
+import io.kvorum.apimachinery.status.ApiException;
+import org.jspecify.annotations.Nullable;
+import java.time.Instant;
 import io.kvorum.apimachinery.apply.FieldManager;
 import io.kvorum.apimachinery.apply.FieldOwnership;
 import io.kvorum.apimachinery.selector.Selection;
@@ -59,7 +62,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Implements create, get, list, watch, update and delete of Kubernetes objects on the store. Thread-safe; call {@link #start} first.
- * Failures are {@link io.kvorum.apimachinery.status.ApiException}s with upstream's reasons and messages.
+ * Failures are {@link ApiException}s with upstream's reasons and messages.
  */
 public final class Registry implements AutoCloseable {
     private final ServedKinds kinds;
@@ -274,7 +277,36 @@ public final class Registry implements AutoCloseable {
 
     /** Returns true while the datastore has had no leader for longer than an election takes. */
     public boolean isStale() {
-        return reader.isStale();
+        return staleSince() != null;
+    }
+
+    /** Returns when this server was last up to date if it {@link #isStale}, and otherwise null. Does not contact a quorum. */
+    public @Nullable Instant staleSince() {
+        return reader.staleSince();
+    }
+
+    /** Waits until reads of any version return the most recent state. Without a quorum, returns since when they may be stale. */
+    public @Nullable Instant awaitMostRecent(ResourceType type) {
+        return StoreFailures.translated(() -> reader.awaitMostRecent(type));
+    }
+
+    /**
+     * Rejects the result of a read on which a write depends, if it is stale.
+     *
+     * @throws ApiException 503
+     */
+    public void requireCurrent(@Nullable Instant staleSince) {
+        if (staleSince != null) {
+            throw notCurrent(staleSince, "writes are rejected until it can");
+        }
+    }
+
+    /** Returns the error for a request that needs the most recent state. */
+    public ApiException notCurrent(Instant staleSince, String advice) {
+        return StoreFailures.translate(new StoreException.NoQuorum(
+                staleSince,
+                "%s since %s, so this server cannot read the most recent state; %s"
+                        .formatted(outageReason(), staleSince, advice)));
     }
 
     /** Returns why reads may be stale, such as {@code no quorum}. */

@@ -141,7 +141,8 @@ public final class EmbeddedStore implements Store {
                         tokens,
                         quota,
                         this::damaged));
-        leases = new Leases(proposer, leaseExpiry, currentReplica, quota, this::stillLeads, log);
+        var checks = new Leases.QuorumChecks(this::stillLeads, this::readBarrier);
+        leases = new Leases(proposer, leaseExpiry, currentReplica, quota, checks, log);
         maintenance = new Maintenance(currentReplica, proposer, log, config);
         spaceMaintenance = new SpaceMaintenance(
                 log, maintenance, new ReplicaFile(currentReplica, maintenance, this::trouble), nanoTime);

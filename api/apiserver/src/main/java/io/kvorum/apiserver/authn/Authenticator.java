@@ -60,6 +60,9 @@ public final class Authenticator implements AutoCloseable {
      */
     public Authenticated impersonate(Authenticated known, Exchange exchange) {
         Caller other = impersonation.apply(known.caller(), exchange.requestHeaders(), known.request());
+        if (!other.user().equals(known.caller().user())) {
+            known.notes().impersonatedBy(known.caller().user());
+        }
         return new AuthenticatedRequest(known.request(), other, known.notes());
     }
 

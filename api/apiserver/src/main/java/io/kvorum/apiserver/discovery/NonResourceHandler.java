@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.discovery;
 
+import java.util.function.BooleanSupplier;
 import io.kvorum.apimachinery.discovery.DiscoveryDocuments;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
@@ -52,6 +53,8 @@ public final class NonResourceHandler {
     private final HealthPage alive;
     private final HealthPage ready;
     private final HealthPage healthy;
+    private final HealthPage aliveWithQuorum;
+    private final HealthPage healthyWithQuorum;
     private final HealthIndicators indicators;
 
     /** @param externalAddress the host and port at which clients reach the API, such as {@code 10.0.0.1:6443} */
@@ -74,6 +77,9 @@ public final class NonResourceHandler {
         this.alive = new HealthPage("livez", health.alive(), health.ready());
         this.ready = new HealthPage("readyz", health.ready(), health.ready());
         this.healthy = new HealthPage("healthz", health.withTasks(health.alive()), health.withTasks(health.ready()));
+        this.aliveWithQuorum = new HealthPage("livez", health.aliveWithQuorum(), health.ready());
+        this.healthyWithQuorum =
+                new HealthPage("healthz", health.withTasks(health.aliveWithQuorum()), health.withTasks(health.ready()));
         this.indicators = new HealthIndicators(List.of(alive, ready, healthy));
     }
 
@@ -90,12 +96,19 @@ public final class NonResourceHandler {
             ready = List.copyOf(ready);
         }
 
+        /** Adds the datastore's check, which upstream includes in all health endpoints. */
+        private List<HealthCheck> aliveWithQuorum() {
+            return Stream.concat(alive.stream(), ready.stream().filter(check -> check.need() == HealthCheck.Need.WRITES))
+                    .toList();
+        }
+
         private List<HealthCheck> withTasks(List<HealthCheck> checks) {
             return Stream.concat(checks.stream(), Stream.of(tasks)).toList();
         }
     }
 
-    public void handle(Exchange exchange) throws IOException {
+    /** @param toleratesStaleReads false if the caller may take a passed health check as proof of a quorum */
+    public void handle(Exchange exchange, BooleanSupplier toleratesStaleReads) throws IOException {
         if (!exchange.method().equals("GET") && !exchange.method().equals("HEAD")) {
             throw new ApiException(new ApiStatus(
                     405, "MethodNotAllowed", "the server does not allow this method on the requested resource", null));
@@ -107,9 +120,9 @@ public final class NonResourceHandler {
         switch (parts.size() > 1 ? parts.get(1) : "") {
             case "" -> json(exchange, paths());
             case "version" -> json(exchange, version.json());
-            case "livez" -> alive.show(exchange, rest(path, "/livez"));
+            case "livez" -> (toleratesStaleReads.getAsBoolean() ? alive : aliveWithQuorum).show(exchange, rest(path, "/livez"));
             case "readyz" -> ready.show(exchange, rest(path, "/readyz"));
-            case "healthz" -> healthy.show(exchange, rest(path, "/healthz"));
+            case "healthz" -> (toleratesStaleReads.getAsBoolean() ? healthy : healthyWithQuorum).show(exchange, rest(path, "/healthz"));
             case "metrics" -> metrics(exchange, rest(path, "/metrics"));
             case "api" -> core(exchange, parts);
             case "apis" -> groups(exchange, parts);

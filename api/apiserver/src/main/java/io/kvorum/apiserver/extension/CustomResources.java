@@ -267,6 +267,7 @@ public final class CustomResources implements AutoCloseable {
         ObjectList all = registry.list(type, ListOptions.ALL);
         registry.delete(type, all, true, DeleteOptions.PLAIN, () -> WriteOptions.PLAIN);
         ObjectList left = registry.list(type, ListOptions.ALL);
+        registry.requireCurrent(left.staleSince());
         return left.items().isEmpty() && left.unreadable().isEmpty();
     }
 }

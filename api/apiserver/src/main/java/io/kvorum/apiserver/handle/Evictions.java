@@ -1,5 +1,7 @@
 package io.kvorum.apiserver.handle;
 
+import io.kvorum.registry.request.ObjectList;
+import io.kvorum.registry.request.LookupResult;
 import io.kvorum.apimachinery.codec.DecodeTarget;
 import io.kvorum.apimachinery.selector.LabelSelector;
 import io.kvorum.apimachinery.status.ApiException;
@@ -65,7 +67,9 @@ final class Evictions {
         if (!Tree.text(eviction, "metadata", "name").equals(call.info().name())) {
             throw ApiException.badRequest("name in URL does not match name in Eviction object");
         }
-        ObjectNode pod = registry.tree(call.type(), registry.get(call.path()).object());
+        LookupResult found = registry.seek(call.path(), "");
+        registry.requireCurrent(found.staleSince());
+        ObjectNode pod = registry.tree(call.type(), found.object().orElseThrow(() -> call.path().notFound()));
         DeleteOptions options = RequestDecoder.deleteOptions(Tree.at(eviction, "deleteOptions"));
         options.checkPreconditions(call.path(), pod);
         boolean isFree = PHASES_WITHOUT_BUDGET.contains(Tree.text(pod, "status", "phase"))
@@ -95,8 +99,9 @@ final class Evictions {
     private void spend(ResourceRequest call, ObjectNode pod, boolean isDryRun) {
         ResourceType type = registry.type(BUDGETS);
         List<ObjectNode> budgets = new ArrayList<>();
-        for (StoredObject item :
-                registry.list(type, ListOptions.ALL.in(call.namespace())).items()) {
+        ObjectList all = registry.list(type, ListOptions.ALL.in(call.namespace()));
+        registry.requireCurrent(all.staleSince());
+        for (StoredObject item : all.items()) {
             ObjectNode budget = registry.tree(type, item);
             if (LabelSelector.of(Tree.at(budget, "spec", "selector"))
                     .matches(Tree.textMap(pod, "metadata", "labels"))) {

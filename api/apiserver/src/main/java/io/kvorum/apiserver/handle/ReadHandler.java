@@ -1,5 +1,10 @@
 package io.kvorum.apiserver.handle;
 
+import tools.jackson.databind.node.ObjectNode;
+import org.jspecify.annotations.Nullable;
+import java.time.Instant;
+import io.kvorum.apiserver.stale.WatchGuard;
+import io.kvorum.apiserver.stale.StaleReads;
 import io.kvorum.apimachinery.codec.MetadataOnly;
 import io.kvorum.apimachinery.codec.NegotiatedFormat;
 import io.kvorum.apimachinery.codec.Representation;
@@ -43,6 +48,7 @@ final class ReadHandler {
     private final WatchResponder watches;
     private final Supplier<LocalPodStatuses> localPods;
     private final TraefikEndpoints traefikEndpoints;
+    private final StaleReads staleReads;
 
     ReadHandler(
             Registry registry,
@@ -56,11 +62,12 @@ final class ReadHandler {
         this.watches = watches;
         this.localPods = localPods;
         this.traefikEndpoints = new TraefikEndpoints(registry);
+        this.staleReads = new StaleReads(registry);
     }
 
     void get(ResourceRequest call) throws IOException {
         LookupResult result = lookUp(call);
-        answers.staleness(call, result.staleSince());
+        checkStaleness(call, call.parameter("resourceVersion"), result.staleSince());
         StoredObject object = result.object().orElseThrow(() -> call.path().notFound());
         answers.object(
                 call,
@@ -68,6 +75,21 @@ final class ReadHandler {
                 result.staleSince() != null && isPodTable(call)
                         ? localPods.get().view().apply(object)
                         : object);
+    }
+
+    /** Reads the object that a subresource belongs to. */
+    ObjectNode parent(ResourceRequest call, String resourceVersion) {
+        LookupResult result = registry.seek(call.path(), resourceVersion);
+        checkStaleness(call, resourceVersion, result.staleSince());
+        return registry.tree(call.type(), result.object().orElseThrow(() -> call.path().notFound()));
+    }
+
+    /** Rejects a stale result or warns about it. A request with a resourceVersion does not ask for the most recent state. */
+    private void checkStaleness(ResourceRequest call, String resourceVersion, @Nullable Instant staleSince) {
+        if (resourceVersion.isEmpty()) {
+            staleReads.check(call.request(), staleSince);
+        }
+        answers.staleness(call, staleSince);
     }
 
     private static boolean isPodTable(ResourceRequest call) {
@@ -92,6 +114,10 @@ final class ReadHandler {
             throw invalid(List.of(forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list")));
         }
         ObjectList list = listChanges(call).orElseGet(() -> registry.list(call.type(), options(call)));
+        // A later page needs a quorum with any resourceVersion.
+        String version = call.parameter("continue").isEmpty() ? call.parameter("resourceVersion") : "";
+        checkStaleness(call, version, list.staleSince());
+        staleReads.checkComplete(call.request(), list.unreadable());
         call.memory().work().await(RequestCosts.ofResponse(list.items().largestBytes()));
         if (traefikEndpoints.appliesToList(call.request().caller().user(), call.type())) {
             answers.list(call, list, traefikEndpoints::view, TraefikEndpoints.REVISION);
@@ -141,16 +167,23 @@ final class ReadHandler {
         InitialEvents initial = initialEvents(call);
         boolean wantsBookmarks = call.exchange().query().flag("allowWatchBookmarks");
         long seconds = number(call, "timeoutSeconds");
-        var options = new WatchOptions(call.namespace(), call.selection(), call.parameter("resourceVersion"), initial);
+        String version = call.parameter("resourceVersion");
+        var options = new WatchOptions(call.namespace(), call.selection(), version.isEmpty() ? "0" : version, initial);
+        EventEncoding encoding = encoding(call);
+        if (version.isEmpty()) {
+            // After this, any version is the most recent one.
+            checkStaleness(call, version, registry.awaitMostRecent(call.type()));
+        }
         var terms = new WatchResponder.Terms(
                 seconds == 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds)),
                 wantsBookmarks,
                 wantsBookmarks && initial == InitialEvents.ALWAYS,
-                call.memory().work());
+                call.memory().work(),
+                new WatchGuard(registry, call.request(), version));
         if (traefikEndpoints.appliesToWatch(call.request().caller().user(), call.type(), options)) {
-            watches.respondToTraefik(call.exchange(), call.type(), options, encoding(call), terms);
+            watches.respondToTraefik(call.exchange(), call.type(), options, encoding, terms);
         } else {
-            watches.respond(call.exchange(), call.type(), options, encoding(call), terms);
+            watches.respond(call.exchange(), call.type(), options, encoding, terms);
         }
     }
 

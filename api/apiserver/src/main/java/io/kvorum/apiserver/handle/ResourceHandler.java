@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.handle;
 
+import io.kvorum.apiserver.stale.StaleReads;
 import io.kvorum.apimachinery.codec.Normalizer;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
@@ -81,10 +82,11 @@ public final class ResourceHandler {
     /**
      * Runs admission for a proxy request.
      *
-     * @throws ApiException when a plugin, policy or webhook rejects it
+     * @throws ApiException when a plugin, policy or webhook rejects it, or its target would be chosen from stale data
      */
     public void admitConnection(Route.Resource route, Authorized request, Exchange exchange) {
         try (Reservations reserved = delegates.memory().reserve(request.caller().user(), exchange)) {
+            new StaleReads(registry).check(request, registry.staleSince());
             Subresources.admitConnection(call(route, request, exchange, reserved));
         }
     }

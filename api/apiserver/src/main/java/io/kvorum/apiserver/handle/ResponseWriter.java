@@ -142,7 +142,6 @@ final class ResponseWriter {
     }
 
     void list(ResourceRequest call, ObjectList list) throws IOException {
-        staleness(call, list.staleSince());
         unreadable(call, list.unreadable());
         objects(call, list.items(), metadata(list));
     }
@@ -150,7 +149,6 @@ final class ResponseWriter {
     /** Sends a stale list with other content and another resourceVersion than the stored ones. */
     void list(ResourceRequest call, ObjectList list, UnaryOperator<StoredObject> view, Revision revision)
             throws IOException {
-        staleness(call, list.staleSince());
         unreadable(call, list.unreadable());
         objects(call, MappedList.of(list.items(), view), metadata(list).put("resourceVersion", revision.toString()));
     }

@@ -37,20 +37,19 @@ final class Scales {
     private final RequestDecoder bodies;
     private final Patches patches;
     private final ResponseWriter answers;
+    private final ReadHandler reading;
 
-    Scales(Registry registry, RequestDecoder bodies, Patches patches, ResponseWriter answers) {
+    Scales(Registry registry, RequestDecoder bodies, Patches patches, ResponseWriter answers, ReadHandler reading) {
         this.registry = registry;
         this.bodies = bodies;
         this.patches = patches;
         this.answers = answers;
+        this.reading = reading;
     }
 
     void handle(ResourceRequest call) throws IOException {
         ObjectNode object = switch (call.info().verb()) {
-            case "get" ->
-                withReplicas(
-                        call,
-                        registry.tree(call.type(), registry.get(call.path()).object()));
+            case "get" -> withReplicas(call, reading.parent(call, call.parameter("resourceVersion")));
             case "update" -> {
                 ObjectNode wanted = bodies.object(call, SCALE);
                 call.checkName(wanted);

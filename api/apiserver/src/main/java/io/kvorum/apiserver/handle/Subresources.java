@@ -20,7 +20,6 @@ final class Subresources {
             new GroupVersionKind("authentication.k8s.io", "v1", "TokenRequest"),
             "io.k8s.api.authentication.v1.TokenRequest");
 
-    private final Registry registry;
     private final RequestDecoder bodies;
     private final ResponseWriter answers;
     private final WriteHandler writing;
@@ -38,13 +37,12 @@ final class Subresources {
             ReadHandler reading,
             Delegates delegates,
             InstantSource clock) {
-        this.registry = registry;
         this.bodies = bodies;
         this.answers = answers;
         this.writing = writing;
         this.reading = reading;
         this.delegates = delegates;
-        this.scales = new Scales(registry, bodies, new Patches(registry), answers);
+        this.scales = new Scales(registry, bodies, new Patches(registry), answers, reading);
         this.bindings = new Bindings(registry, bodies, answers, clock);
         this.evictions = new Evictions(registry, bodies, answers, clock);
     }
@@ -84,8 +82,7 @@ final class Subresources {
 
     private void token(ResourceRequest call) throws IOException {
         ObjectNode tokenRequest = bodies.object(call, TOKEN_REQUEST);
-        ObjectNode account =
-                registry.tree(call.type(), registry.get(call.path()).object());
+        ObjectNode account = reading.parent(call, "");
 
         Tree.fill(
                 Tree.ensureObject(tokenRequest, "metadata"), "name", call.info().name());
@@ -105,7 +102,7 @@ final class Subresources {
         if (call.info().subresource().equals("log")) {
             LogParameters.check(call);
         }
-        ObjectNode target = registry.tree(call.type(), registry.get(call.path()).object());
+        ObjectNode target = reading.parent(call, "");
         if (!call.info().subresource().equals("log")) {
             admitConnection(call);
         }

@@ -168,6 +168,7 @@ final class WriteHandler {
     void deleteCollection(ResourceRequest call) throws IOException {
         RequestDecoder.Deletion deletion = deletion(call);
         ObjectList list = registry.list(call.type(), ReadHandler.options(call));
+        registry.requireCurrent(list.staleSince());
         // also delete unreadable objects, or a namespace deletion would leave them behind
         List<StoredObject> deleted = registry.delete(
                 call.type(), list, call.selection().isEverything(), deletion.options(), () -> call.deleting(deletion));

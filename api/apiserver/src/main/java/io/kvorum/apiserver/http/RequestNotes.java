@@ -8,6 +8,7 @@ import java.util.TreeMap;
 public final class RequestNotes {
     private final SortedMap<String, String> annotations = new TreeMap<>();
     private String objectName = "";
+    private String impersonator = "";
     private long waitedNanos;
 
     /** @param key the annotation key, such as {@code authorization.k8s.io/decision}; a later value replaces an earlier one */
@@ -27,6 +28,15 @@ public final class RequestNotes {
     /** Empty if not recorded. */
     public String objectName() {
         return objectName;
+    }
+
+    public void impersonatedBy(String user) {
+        impersonator = user;
+    }
+
+    /** The authenticated user of a request that impersonates another one; otherwise empty. */
+    public String impersonator() {
+        return impersonator;
     }
 
     /** Adds time in a flow control queue or an admission webhook, which does not count towards the server's latency objective. */

@@ -1,5 +1,6 @@
 package io.kvorum.apiserver.watch;
 
+import io.kvorum.apiserver.stale.StaleReads;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
@@ -30,7 +31,6 @@ public final class TraefikEndpoints {
     /** The version of these slices and their list. No stored slice has it, so Traefik later replaces them all. */
     public static final Revision REVISION = new Revision(1);
 
-    private static final String TRAEFIK = "system:serviceaccount:kube-system:traefik";
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     /** The time for the nodes to report their pods, and for the controllers to update the slices, after the quorum has returned. */
     private static final Duration HANDOVER = Duration.ofSeconds(30);
@@ -42,18 +42,18 @@ public final class TraefikEndpoints {
     }
 
     public boolean appliesToList(String user, ResourceType type) {
-        return isOfTraefik(user, type) && registry.isStale();
+        return registry.isStale() && isOfTraefik(user, type);
     }
 
     /** A watch that continues from stored slices is not affected. */
     public boolean appliesToWatch(String user, ResourceType type, WatchOptions options) {
         return options.initialEvents() == WatchOptions.InitialEvents.ALWAYS
                 ? appliesToList(user, type)
-                : isOfTraefik(user, type) && options.resourceVersion().equals(REVISION.toString());
+                : options.resourceVersion().equals(REVISION.toString()) && isOfTraefik(user, type);
     }
 
-    private static boolean isOfTraefik(String user, ResourceType type) {
-        return user.equals(TRAEFIK) && type.id().equals(KnownResources.ENDPOINT_SLICES);
+    private boolean isOfTraefik(String user, ResourceType type) {
+        return type.id().equals(KnownResources.ENDPOINT_SLICES) && new StaleReads(registry).isPackagedTraefik(user);
     }
 
     /** Returns the slice as Traefik gets it. The slice of a headless Service keeps its endpoints. */

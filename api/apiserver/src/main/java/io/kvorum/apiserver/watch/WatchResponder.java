@@ -1,5 +1,7 @@
 package io.kvorum.apiserver.watch;
 
+import io.kvorum.registry.storage.ObjectReader;
+import io.kvorum.apiserver.stale.WatchGuard;
 import io.kvorum.apimachinery.protobuf.ProtobufCodec;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.ResourceType;
@@ -19,7 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +51,8 @@ public final class WatchResponder {
             Optional<Duration> length,
             boolean wantsBookmarks,
             boolean wantsEndOfInitial,
-            RequestMemory.Reservation memory) {}
+            RequestMemory.Reservation memory,
+            WatchGuard guard) {}
 
     public void respond(Exchange exchange, ResourceType type, WatchOptions options, EventEncoding encoding, Terms terms)
             throws IOException {
@@ -64,13 +67,13 @@ public final class WatchResponder {
         if (!registry.awaitVersion(options.resourceVersion(), Duration.ZERO)) {
             try (EventStream out = open(exchange, writer)) {
                 out.flush();
-                awaitWatch(type, options, deadline, out, watch -> new Stream(watch, terms, converter, out, sent));
+                awaitWatch(options, deadline, out, () -> new Stream(start(type, options, terms), terms, converter, out, sent));
             }
             return;
         }
         ObjectWatch watch;
         try {
-            watch = registry.watch(type, options);
+            watch = start(type, options, terms);
         } catch (ApiException e) {
             if (e.status().code() != 410) {
                 throw e;
@@ -83,6 +86,12 @@ public final class WatchResponder {
         try (EventStream out = open(exchange, writer)) {
             new Stream(watch, terms, converter, out, sent).run(deadline);
         }
+    }
+
+    private ObjectWatch start(ResourceType type, WatchOptions options, Terms terms) {
+        ObjectWatch watch = registry.watch(type, options);
+        terms.guard().checkComplete(ObjectReader.paths(type, watch.unreadable()));
+        return watch;
     }
 
     /** Responds to a watch to which {@link TraefikEndpoints} applies. */
@@ -106,17 +115,16 @@ public final class WatchResponder {
      * version. If such a watch requests initial events, it times out, as a list does.
      */
     private void awaitWatch(
-            ResourceType type,
             WatchOptions options,
             long deadline,
             EventStream out,
-            Function<ObjectWatch, Stream> stream)
+            Supplier<Stream> stream)
             throws IOException {
         try {
             if (options.initialEvents() == WatchOptions.InitialEvents.ALWAYS
                     || registry.awaitVersion(
                             options.resourceVersion(), Duration.ofNanos(deadline - System.nanoTime()))) {
-                stream.apply(registry.watch(type, options)).run(deadline);
+                stream.get().run(deadline);
             }
         } catch (ApiException e) {
             fail(out, e);
@@ -183,14 +191,20 @@ public final class WatchResponder {
             var timer = new WatchTimer(System.nanoTime(), deadline, terms.wantsBookmarks());
             while (true) {
                 long now = System.nanoTime();
-                if (timer.takeBookmark(now)) {
+                Optional<ApiException> rejection = terms.guard().rejection();
+                if (rejection.isPresent()) {
+                    out.error(rejection.get().status());
+                    out.flush();
+                    return;
+                }
+                if (timer.takeBookmark(now) && terms.guard().allowsBookmark()) {
                     out.bookmark(watch.delivered(), false);
                     out.flush();
                 }
                 if (timer.isOver(now)) {
                     return;
                 }
-                List<WatchEvent> events = watch.next(timer.idleTime(now));
+                List<WatchEvent> events = watch.next(terms.guard().limit(timer.idleTime(now)));
                 writeAll(events);
                 if (!events.isEmpty()) {
                     out.flush();

@@ -28,6 +28,7 @@ class ReadsWithoutQuorumTest {
     private static final String TRAEFIK = "system:serviceaccount:kube-system:traefik";
 
     private volatile boolean hasQuorum = true;
+    private volatile boolean isUnaware;
     private volatile Instant now = Api.NOW;
     private Api api;
 
@@ -51,6 +52,9 @@ class ReadsWithoutQuorumTest {
         api.post(
                 SLICES,
                 "{'metadata':{'name':'web-1','labels':{'kubernetes.io/service-name':'web'}},'addressType':'IPv4','endpoints':[]}");
+        api.post(
+                "/api/v1/namespaces/kube-system/serviceaccounts",
+                "{'metadata':{'name':'traefik','labels':{'app.kubernetes.io/managed-by':'kvorum'}}}");
         loseQuorum();
         assertThat(api.get(SLICES).text()).contains("web-1").doesNotContain(clusterIp);
 
@@ -73,6 +77,32 @@ class ReadsWithoutQuorumTest {
                         .intValue())
                 .isEqualTo(410);
         assertThat(api.get(SLICES).text()).contains("web-1").doesNotContain(clusterIp);
+    }
+
+    @Test
+    void aUsersOwnTraefikGetsTheStoredSlices() {
+        api.post(
+                "/api/v1/namespaces/kube-system/serviceaccounts",
+                "{'metadata':{'name':'traefik','annotations':{'kvorum.io/allow-stale-reads':'true'}}}");
+        String stored = api.post(SLICES, "{'metadata':{'name':'web-1'},'addressType':'IPv4','endpoints':[]}")
+                .at("/metadata/resourceVersion")
+                .stringValue();
+        loseQuorum();
+
+        api.user = TRAEFIK;
+
+        assertThat(api.get(SLICES).at("/items/0/metadata/resourceVersion").stringValue()).isEqualTo(stored);
+    }
+
+    @Test
+    void aServerThatStillTakesItselfForTheLeaderRejectsAServiceAccount() {
+        hasQuorum = false;
+        isUnaware = true;
+        api.user = "system:serviceaccount:shop:till";
+
+        for (String path : List.of(PODS, PODS + "/till", PODS + "?watch=true")) {
+            assertThat(api.get(path).code()).isEqualTo(503);
+        }
     }
 
     @Test
@@ -100,7 +130,7 @@ class ReadsWithoutQuorumTest {
     private final class Log extends SingleMemberLog {
         @Override
         public Leadership leadership() {
-            return hasQuorum ? super.leadership() : new Leadership(1, null, false);
+            return hasQuorum || isUnaware ? super.leadership() : new Leadership(1, null, false);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.kvorum.registry.cache;
 
+import io.kvorum.model.Key;
 import io.kvorum.apimachinery.selector.Selection;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.MappedList;
@@ -36,6 +37,11 @@ public final class ObjectWatch {
         this.position = cursor.position();
         this.initial = cursor.initial();
         this.delivered = cursor.revision();
+    }
+
+    /** The keys that {@link #initialEvents} omits because their values are unreadable. Call it before that method. */
+    public List<Key> unreadable() {
+        return initial == null ? List.of() : initial.unreadable().stream().filter(range::contains).toList();
     }
 
     /**

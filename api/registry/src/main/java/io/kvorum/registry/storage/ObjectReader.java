@@ -71,26 +71,27 @@ public final class ObjectReader {
         return store.outageReason();
     }
 
-    public boolean isStale() {
-        return isLeaderlessBeyondElection(store, clock);
+    public @Nullable Instant staleSince() {
+        return isLeaderlessBeyondElection(store, clock) ? stale().staleSince() : null;
     }
 
     public LookupResult seek(ObjectPath path, String resourceVersion) {
-        Instant staleSince = null;
+        Present present = Present.ANY;
         if (resourceVersion.isEmpty()) {
-            staleSince = catchUp(StoreRequests.Operation.GET, path.key()).staleSince();
+            present = catchUp(StoreRequests.Operation.GET, path.key());
         } else if (!resourceVersion.equals("0")) {
             cache.await(revision(resourceVersion), TIMEOUT);
         }
         try {
             StoredObject cached = cache.findCurrent(path.key());
             if (cached != null) {
-                return new LookupResult(Optional.of(cached), staleSince);
+                return new LookupResult(Optional.of(cached), present.staleSince());
             }
             var one = new Operation.Range(KeyRange.single(path.key()));
-            List<KeyValue> items =
-                    store.range(one, Consistency.SERIALIZABLE).answer().items();
-            return new LookupResult(items.stream().findFirst().map(this::stored), staleSince);
+            var found = store.range(one, Consistency.SERIALIZABLE);
+            // An external etcd that has just lost its quorum may respond from a member that lags behind the barrier.
+            Instant staleSince = (found.revision().isBefore(present.revision()) ? stale() : present).staleSince();
+            return new LookupResult(found.answer().items().stream().findFirst().map(this::stored), staleSince);
         } catch (StoreException.NoQuorum e) {
             return lastSeen(path, e);
         }
@@ -106,7 +107,16 @@ public final class ObjectReader {
     }
 
     /** The revision for a most-recent read. {@code staleSince} is set when there is no quorum. */
-    private record Present(Revision revision, @Nullable Instant staleSince) {}
+    private record Present(Revision revision, @Nullable Instant staleSince) {
+        static final Present ANY = new Present(Revision.ZERO, null);
+    }
+
+    /** Waits until the cache has the most recent state. Without a quorum, returns since when it may be stale. */
+    public @Nullable Instant awaitMostRecent(ResourceType type) {
+        Present present = catchUp(type);
+        cache.await(present.revision(), CACHE_LAG);
+        return present.staleSince();
+    }
 
     private Present catchUp(ResourceType type) {
         return catchUp(StoreRequests.Operation.LIST, Key.of(type.storagePrefix()));
@@ -156,9 +166,7 @@ public final class ObjectReader {
         }
         Instant staleSince = null;
         if (version.isEmpty()) {
-            Present present = catchUp(type);
-            staleSince = present.staleSince();
-            cache.await(present.revision(), CACHE_LAG);
+            staleSince = awaitMostRecent(type);
         } else if (!isAnything) {
             cache.await(revision(version), TIMEOUT);
         }
@@ -354,7 +362,7 @@ public final class ObjectReader {
         String version = options.resourceVersion();
         boolean isOpen = version.isEmpty() || version.equals("0");
         if (version.isEmpty()) {
-            cache.await(catchUp(type).revision(), CACHE_LAG);
+            var _ = awaitMostRecent(type);
         } else if (!isOpen) {
             cache.await(revision(version), TIMEOUT);
         }

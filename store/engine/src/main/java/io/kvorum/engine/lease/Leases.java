@@ -1,5 +1,6 @@
 package io.kvorum.engine.lease;
 
+import java.util.Optional;
 import io.kvorum.engine.request.AuthCheck;
 import io.kvorum.engine.request.Proposer;
 import io.kvorum.engine.request.Quota;
@@ -28,23 +29,30 @@ public final class Leases {
     private final LeaseExpiry clock;
     private final CurrentReplica currentReplica;
     private final Quota quota;
-    private final Predicate<Fence> stillLeads;
+    private final QuorumChecks quorumChecks;
     private final ForwardedRenewals forwarded;
     private final long leastSeconds;
 
-    /** @param stillLeads confirms with a quorum that this member was still the leader at the time of the call */
+    /**
+     * The calls that contact a quorum.
+     *
+     * @param stillLeads confirms that this member was still the leader at the time of the call
+     * @param readBarrier blocks until this replica has every acknowledged write
+     */
+    public record QuorumChecks(Predicate<Fence> stillLeads, Runnable readBarrier) {}
+
     public Leases(
             Proposer proposer,
             LeaseExpiry clock,
             CurrentReplica currentReplica,
             Quota quota,
-            Predicate<Fence> stillLeads,
+            QuorumChecks quorumChecks,
             ReplicatedLog log) {
         this.proposer = proposer;
         this.clock = clock;
         this.currentReplica = currentReplica;
         this.quota = quota;
-        this.stillLeads = stillLeads;
+        this.quorumChecks = quorumChecks;
         this.forwarded = ForwardedRenewals.of(log);
         this.leastSeconds = leastSeconds(log.electionTimeout());
     }
@@ -79,16 +87,13 @@ public final class Leases {
      * @throws StoreException.LeaseNotFound if the lease does not exist or has expired
      */
     public long keepAlive(LeaseId id) {
-        Lease lease = currentReplica.get().lease(id);
-        if (lease == null) {
-            throw new StoreException.LeaseNotFound();
-        }
+        Lease lease = Optional.ofNullable(currentReplica.get().lease(id)).orElseGet(() -> confirmed(id));
         boolean isKnownShorter = lease.remainingSeconds() != 0;
         Fence fence = clock.fence();
         if (fence != null && !clock.renew(id)) {
             throw new StoreException.LeaseNotFound();
         }
-        if (isKnownShorter || !(fence == null ? forwarded.renewAtLeader(id) : stillLeads.test(fence))) {
+        if (isKnownShorter || !(fence == null ? forwarded.renewAtLeader(id) : quorumChecks.stillLeads().test(fence))) {
             proposer.propose(new Command.LeaseCheckpoint(id, 0), null);
         }
         return lease.ttlSeconds();
@@ -103,7 +108,7 @@ public final class Leases {
                     && lease.remainingSeconds() == 0
                     && fence != null
                     && clock.renew(id)
-                    && stillLeads.test(fence);
+                    && quorumChecks.stillLeads().test(fence);
         } catch (StoreException _) {
             return false;
         }
@@ -115,15 +120,22 @@ public final class Leases {
      * @throws StoreException.LeaseNotFound if the lease does not exist
      */
     public State state(LeaseId id) {
-        Lease lease = currentReplica.get().lease(id);
-        if (lease == null) {
-            throw new StoreException.LeaseNotFound();
-        }
+        Lease lease = confirmed(id);
         if (!clock.isLeading()) {
             askLeader(id);
         }
         long left = clock.remainingSeconds(id).orElse(lease.ttlSeconds());
         return new State(lease.ttlSeconds(), left, currentReplica.get().mvcc().keysOf(id));
+    }
+
+    /** Reads the lease with a quorum, because this replica may have missed its grant or revocation. */
+    private Lease confirmed(LeaseId id) {
+        quorumChecks.readBarrier().run();
+        Lease lease = currentReplica.get().lease(id);
+        if (lease == null) {
+            throw new StoreException.LeaseNotFound();
+        }
+        return lease;
     }
 
     private void askLeader(LeaseId id) {

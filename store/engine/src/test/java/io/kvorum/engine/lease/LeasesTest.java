@@ -3,6 +3,7 @@ package io.kvorum.engine.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.store.testing.FaultyLog;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.engine.request.AuthCheck;
@@ -133,6 +134,21 @@ class LeasesTest {
         assertThatThrownBy(() -> store.leases().state(LEASE)).isInstanceOf(StoreException.LeaseNotFound.class);
         assertThatThrownBy(() -> store.leases().revoke(LEASE, AuthCheck.ANYONE))
                 .isInstanceOf(StoreException.LeaseNotFound.class);
+    }
+
+    @Test
+    void withoutAQuorumNoLeaseIsReportedAsExpiredOrAlive() {
+        store.close();
+        var log = new FaultyLog();
+        store = EmbeddedStore.open(EngineConfig.in(directory), log, InstantSource.system(), time::get);
+        store.leases().grant(LEASE, 30, AuthCheck.ANYONE);
+        var grantedByTheMajority = new LeaseId(8);
+
+        log.loseLeader();
+
+        assertThatThrownBy(() -> store.leases().keepAlive(grantedByTheMajority)).isInstanceOf(StoreException.NoQuorum.class);
+        assertThatThrownBy(() -> store.leases().state(grantedByTheMajority)).isInstanceOf(StoreException.NoQuorum.class);
+        assertThatThrownBy(() -> store.leases().state(LEASE)).isInstanceOf(StoreException.NoQuorum.class);
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.kvorum.e2e.ha;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.util.TreeMap;
+import java.util.Map;
 import io.kvorum.e2e.fixture.Await;
 import io.kvorum.e2e.fixture.ContinuousWriter;
 import io.kvorum.e2e.fixture.Distribution;
@@ -20,8 +22,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Tests one cluster of three servers from its formation to the removal of a server: a workload, power losses, a snapshot and its restore.
- * This is the only cluster that {@code ./check} starts.
+ * Tests one cluster of three servers from its formation to the removal of a server: a workload, partitions, power losses, a snapshot and
+ * its restore. This is the only cluster that {@code ./check} starts.
  */
 @Order(1)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -94,6 +96,34 @@ class ThreeServersTest {
 
     @Test
     @Order(4)
+    void aPodThatFencesItselfByAReadStopsInAPartition() {
+        Map<String, FencedPod> pods = new TreeMap<>();
+        HOSTS.forEach(host -> pods.put(host, new FencedPod(lab, cluster, host)));
+        pods.values().forEach(FencedPod::awaitServing);
+        String leader = cluster.leader(HOSTS);
+        String follower = HOSTS.stream().filter(host -> !host.equals(leader)).findFirst().orElseThrow();
+
+        assertFencedInPartition("a follower", follower, pods.get(follower));
+        pods.get(leader).assertServing();
+        assertFencedInPartition("the leader", leader, pods.get(leader));
+    }
+
+    private static void assertFencedInPartition(String role, String host, FencedPod pod) {
+        long begun = System.nanoTime();
+        lab.cut(host, HOSTS.stream().filter(other -> !other.equals(host)).toArray(String[]::new));
+        try {
+            pod.awaitFenced();
+            long millis = sinceMillis(begun);
+            System.out.println("the pod on " + role + " fenced itself after " + millis + " ms");
+            assertThat(millis).isLessThan(15_000);
+        } finally {
+            lab.heal(host);
+        }
+        Await.until("the return of " + host, SOON, () -> isReady(host, "/readyz"));
+    }
+
+    @Test
+    @Order(5)
     void losingTheLeaderLosesNoAcknowledgedWrite() {
         String leader = cluster.leader(HOSTS);
         List<String> others =
@@ -131,7 +161,7 @@ class ThreeServersTest {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     @Tag("thorough")
     void withoutQuorumTheSurvivorServesReadsRejectsWritesAndRecovers() {
         cluster.kubectl("h1", "create", "configmap", "before-the-loss");
@@ -217,7 +247,7 @@ class ThreeServersTest {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     @Tag("thorough")
     void anyTwoServersRecoverTheClusterAfterAPowerCut() {
         cluster.kubectl("h1", "create", "configmap", "kept");
@@ -242,7 +272,7 @@ class ThreeServersTest {
     }
 
     @Test
-    @Order(7)
+    @Order(8)
     @Tag("thorough")
     void aSnapshotRestoresTheClusterAndItsApplication() {
         cluster.kubectl("h1", "create", "configmap", "before-the-snapshot");
@@ -273,7 +303,7 @@ class ThreeServersTest {
     }
 
     @Test
-    @Order(8)
+    @Order(9)
     void serverIsRemovedWhenItsNodeIsDeletedAndLogsTheReason() {
         cluster.kubectl("h1", "delete", "node", "h3", "--timeout=30s");
 
