@@ -1,6 +1,5 @@
 package io.kvorum.apiserver;
 
-import io.kvorum.apiserver.stale.StaleReads;
 import io.kvorum.apimachinery.type.GroupVersion;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.admission.AdmissionChain;
@@ -51,6 +50,7 @@ import io.kvorum.apiserver.proxy.ServiceBackends;
 import io.kvorum.apiserver.requestmetrics.AccessMetrics;
 import io.kvorum.apiserver.requestmetrics.RequestMetrics;
 import io.kvorum.apiserver.routing.RoutingTable;
+import io.kvorum.apiserver.stale.StaleReads;
 import io.kvorum.apiserver.watch.WatchMetrics;
 import io.kvorum.apiserver.webhook.WebhookCalls;
 import io.kvorum.http.Endpoint;

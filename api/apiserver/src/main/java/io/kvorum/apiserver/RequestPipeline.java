@@ -1,6 +1,5 @@
 package io.kvorum.apiserver;
 
-import io.kvorum.apiserver.stale.StaleReads;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
 import io.kvorum.apiserver.audit.Audit;
@@ -24,6 +23,7 @@ import io.kvorum.apiserver.requestmetrics.RequestMeasurement;
 import io.kvorum.apiserver.requestmetrics.RequestMetrics;
 import io.kvorum.apiserver.routing.Route;
 import io.kvorum.apiserver.routing.RoutingTable;
+import io.kvorum.apiserver.stale.StaleReads;
 import io.kvorum.http.BodyTooLarge;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
@@ -220,7 +220,8 @@ final class RequestPipeline implements Endpoint {
             case Route.Rejected rejected -> throw new ApiException(rejected.status());
             case Route.Aggregated aggregated ->
                 longRequests.during(() -> aggregated.api().answer(authorized, exchange));
-            case Route.NonResource _ -> stages.pages().handle(exchange, () -> stages.staleReads().areToleratedBy(authorized));
+            case Route.NonResource _ ->
+                stages.pages().handle(exchange, () -> stages.staleReads().areToleratedBy(authorized));
             case Route.Resource resource
             when authorized.request().subresource().equals("proxy") -> {
                 stages.resources().admitConnection(resource, authorized, exchange);

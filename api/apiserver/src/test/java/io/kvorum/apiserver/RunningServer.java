@@ -2,7 +2,6 @@ package io.kvorum.apiserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.apiserver.discovery.HealthCheck;
 import io.kvorum.apiserver.admission.AdmissionSettings;
 import io.kvorum.apiserver.admission.optional.AdmissionArguments;
 import io.kvorum.apiserver.admission.plugin.NodeTolerationDefaults;
@@ -13,6 +12,7 @@ import io.kvorum.apiserver.authn.external.AuthenticationArguments;
 import io.kvorum.apiserver.authn.external.ServiceAccountArguments;
 import io.kvorum.apiserver.authz.AuthorizationArguments;
 import io.kvorum.apiserver.bootstrap.ClusterIdentity;
+import io.kvorum.apiserver.discovery.HealthCheck;
 import io.kvorum.apiserver.discovery.VersionInfo;
 import io.kvorum.apiserver.proxy.Egress;
 import io.kvorum.apiserver.proxy.KubeletCertificate;
@@ -157,7 +157,8 @@ final class RunningServer implements AutoCloseable {
                         new PrometheusRegistry(),
                         clock,
                         new SecureRandom(),
-                        List.of(HealthCheck.ofWrites("etcd", "no quorum", () -> store.status().quorumLostAt() == null)),
+                        List.of(HealthCheck.ofWrites(
+                                "etcd", "no quorum", () -> store.status().quorumLostAt() == null)),
                         tasks));
         api.start();
         listener = listener(api, LeafProfile.server("server", List.of("127.0.0.1", "localhost")));

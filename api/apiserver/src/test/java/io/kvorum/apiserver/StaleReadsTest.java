@@ -99,7 +99,10 @@ class StaleReadsTest {
         for (Client client : List.of(admin, tolerant)) {
             Answer stale = client.get(path);
             assertThat(stale.code()).isEqualTo(withQuorum);
-            assertThat(stale.headers().allValues("Warning")).singleElement().asString().contains("stale read:");
+            assertThat(stale.headers().allValues("Warning"))
+                    .singleElement()
+                    .asString()
+                    .contains("stale read:");
         }
     }
 
@@ -113,7 +116,9 @@ class StaleReadsTest {
         assertRejected(program.get(MAPS + "?limit=1&resourceVersion=0&continue=" + next));
         assertRejected(program.get(WEB + "pods", "Accept", "application/json;as=Table;v=v1;g=meta.k8s.io"));
         assertRejected(program.post(WEB + "serviceaccounts/program/token", "{'spec':{}}"));
-        assertThat(admin.post(WEB + "serviceaccounts/program/token", "{'spec':{}}").code()).isEqualTo(201);
+        assertThat(admin.post(WEB + "serviceaccounts/program/token", "{'spec':{}}")
+                        .code())
+                .isEqualTo(201);
     }
 
     @Test
@@ -218,7 +223,9 @@ class StaleReadsTest {
     private static void assertRejected(Answer answer) {
         assertThat(answer.code()).as(answer.text()).isEqualTo(503);
         assertThat(answer.text()).contains("no quorum since", StaleReads.ANNOTATION);
-        assertThat(answer.headers().firstValue("Retry-After")).as("a delay of the fencing").isEmpty();
+        assertThat(answer.headers().firstValue("Retry-After"))
+                .as("a delay of the fencing")
+                .isEmpty();
     }
 
     private static Client account(String namespace, String name, String metadata) throws Exception {
@@ -238,7 +245,9 @@ class StaleReadsTest {
     private static void await(Client client, String path, int code) throws Exception {
         long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
         while (client.get(path).code() != code) {
-            assertThat(System.nanoTime()).as("status %d for %s in time", code, path).isLessThan(deadline);
+            assertThat(System.nanoTime())
+                    .as("status %d for %s in time", code, path)
+                    .isLessThan(deadline);
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
     }

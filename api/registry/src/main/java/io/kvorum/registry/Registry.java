@@ -1,11 +1,9 @@
 package io.kvorum.registry;
 
-import io.kvorum.apimachinery.status.ApiException;
-import org.jspecify.annotations.Nullable;
-import java.time.Instant;
 import io.kvorum.apimachinery.apply.FieldManager;
 import io.kvorum.apimachinery.apply.FieldOwnership;
 import io.kvorum.apimachinery.selector.Selection;
+import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apimachinery.type.ResourceType;
@@ -46,6 +44,7 @@ import io.kvorum.registry.storage.Transactions;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -57,6 +56,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 

@@ -1,6 +1,5 @@
 package io.kvorum.apiserver.discovery;
 
-import java.util.function.BooleanSupplier;
 import io.kvorum.apimachinery.discovery.DiscoveryDocuments;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
@@ -17,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -98,7 +98,8 @@ public final class NonResourceHandler {
 
         /** Adds the datastore's check, which upstream includes in all health endpoints. */
         private List<HealthCheck> aliveWithQuorum() {
-            return Stream.concat(alive.stream(), ready.stream().filter(check -> check.need() == HealthCheck.Need.WRITES))
+            return Stream.concat(
+                            alive.stream(), ready.stream().filter(check -> check.need() == HealthCheck.Need.WRITES))
                     .toList();
         }
 
@@ -120,9 +121,12 @@ public final class NonResourceHandler {
         switch (parts.size() > 1 ? parts.get(1) : "") {
             case "" -> json(exchange, paths());
             case "version" -> json(exchange, version.json());
-            case "livez" -> (toleratesStaleReads.getAsBoolean() ? alive : aliveWithQuorum).show(exchange, rest(path, "/livez"));
+            case "livez" ->
+                (toleratesStaleReads.getAsBoolean() ? alive : aliveWithQuorum).show(exchange, rest(path, "/livez"));
             case "readyz" -> ready.show(exchange, rest(path, "/readyz"));
-            case "healthz" -> (toleratesStaleReads.getAsBoolean() ? healthy : healthyWithQuorum).show(exchange, rest(path, "/healthz"));
+            case "healthz" ->
+                (toleratesStaleReads.getAsBoolean() ? healthy : healthyWithQuorum)
+                        .show(exchange, rest(path, "/healthz"));
             case "metrics" -> metrics(exchange, rest(path, "/metrics"));
             case "api" -> core(exchange, parts);
             case "apis" -> groups(exchange, parts);

@@ -1,7 +1,5 @@
 package io.kvorum.apiserver.handle;
 
-import io.kvorum.registry.request.ObjectList;
-import io.kvorum.registry.request.LookupResult;
 import io.kvorum.apimachinery.codec.DecodeTarget;
 import io.kvorum.apimachinery.selector.LabelSelector;
 import io.kvorum.apimachinery.status.ApiException;
@@ -17,6 +15,8 @@ import io.kvorum.registry.Registry;
 import io.kvorum.registry.cache.StoredObject;
 import io.kvorum.registry.request.DeleteOptions;
 import io.kvorum.registry.request.ListOptions;
+import io.kvorum.registry.request.LookupResult;
+import io.kvorum.registry.request.ObjectList;
 import io.kvorum.registry.request.ObjectPath;
 import io.kvorum.registry.request.WriteAdmission;
 import io.kvorum.registry.request.WriteOptions;
@@ -69,7 +69,8 @@ final class Evictions {
         }
         LookupResult found = registry.seek(call.path(), "");
         registry.requireCurrent(found.staleSince());
-        ObjectNode pod = registry.tree(call.type(), found.object().orElseThrow(() -> call.path().notFound()));
+        ObjectNode pod = registry.tree(
+                call.type(), found.object().orElseThrow(() -> call.path().notFound()));
         DeleteOptions options = RequestDecoder.deleteOptions(Tree.at(eviction, "deleteOptions"));
         options.checkPreconditions(call.path(), pod);
         boolean isFree = PHASES_WITHOUT_BUDGET.contains(Tree.text(pod, "status", "phase"))

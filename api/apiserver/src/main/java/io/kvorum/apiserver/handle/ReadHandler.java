@@ -1,10 +1,5 @@
 package io.kvorum.apiserver.handle;
 
-import tools.jackson.databind.node.ObjectNode;
-import org.jspecify.annotations.Nullable;
-import java.time.Instant;
-import io.kvorum.apiserver.stale.WatchGuard;
-import io.kvorum.apiserver.stale.StaleReads;
 import io.kvorum.apimachinery.codec.MetadataOnly;
 import io.kvorum.apimachinery.codec.NegotiatedFormat;
 import io.kvorum.apimachinery.codec.Representation;
@@ -16,6 +11,8 @@ import io.kvorum.apimachinery.table.Tables;
 import io.kvorum.apimachinery.type.GroupVersionResource;
 import io.kvorum.apiserver.cluster.KnownResources;
 import io.kvorum.apiserver.memory.RequestCosts;
+import io.kvorum.apiserver.stale.StaleReads;
+import io.kvorum.apiserver.stale.WatchGuard;
 import io.kvorum.apiserver.watch.EventEncoding;
 import io.kvorum.apiserver.watch.TraefikEndpoints;
 import io.kvorum.apiserver.watch.WatchResponder;
@@ -32,11 +29,14 @@ import io.kvorum.registry.request.WatchOptions;
 import io.kvorum.registry.request.WatchOptions.InitialEvents;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Handles get, list and watch. Thread-safe. */
 final class ReadHandler {
@@ -81,7 +81,8 @@ final class ReadHandler {
     ObjectNode parent(ResourceRequest call, String resourceVersion) {
         LookupResult result = registry.seek(call.path(), resourceVersion);
         checkStaleness(call, resourceVersion, result.staleSince());
-        return registry.tree(call.type(), result.object().orElseThrow(() -> call.path().notFound()));
+        return registry.tree(
+                call.type(), result.object().orElseThrow(() -> call.path().notFound()));
     }
 
     /** Rejects a stale result or warns about it. A request with a resourceVersion does not ask for the most recent state. */

@@ -1,6 +1,5 @@
 package io.kvorum.apiserver.handle;
 
-import io.kvorum.apiserver.stale.StaleReads;
 import io.kvorum.apimachinery.codec.Normalizer;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.status.ApiStatus;
@@ -10,6 +9,7 @@ import io.kvorum.apiserver.admission.request.Admission;
 import io.kvorum.apiserver.authz.Authorized;
 import io.kvorum.apiserver.memory.Reservations;
 import io.kvorum.apiserver.routing.Route;
+import io.kvorum.apiserver.stale.StaleReads;
 import io.kvorum.apiserver.watch.WatchResponder;
 import io.kvorum.http.Exchange;
 import io.kvorum.registry.Registry;

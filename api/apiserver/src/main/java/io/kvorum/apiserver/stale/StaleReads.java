@@ -87,7 +87,8 @@ public final class StaleReads {
 
     private boolean hasAnnotation(String user, String key) {
         return account(user)
-                .filter(found -> Tree.text(found, "metadata", "annotations", key).equals("true"))
+                .filter(found ->
+                        Tree.text(found, "metadata", "annotations", key).equals("true"))
                 .isPresent();
     }
 

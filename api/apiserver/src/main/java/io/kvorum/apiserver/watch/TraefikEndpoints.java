@@ -1,11 +1,11 @@
 package io.kvorum.apiserver.watch;
 
-import io.kvorum.apiserver.stale.StaleReads;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.tree.Tree;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apiserver.cluster.Fields;
 import io.kvorum.apiserver.cluster.KnownResources;
+import io.kvorum.apiserver.stale.StaleReads;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Revision;
 import io.kvorum.registry.Registry;

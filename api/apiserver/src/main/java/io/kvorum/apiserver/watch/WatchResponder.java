@@ -1,12 +1,11 @@
 package io.kvorum.apiserver.watch;
 
-import io.kvorum.registry.storage.ObjectReader;
-import io.kvorum.apiserver.stale.WatchGuard;
 import io.kvorum.apimachinery.protobuf.ProtobufCodec;
 import io.kvorum.apimachinery.status.ApiException;
 import io.kvorum.apimachinery.type.ResourceType;
 import io.kvorum.apiserver.memory.RequestCosts;
 import io.kvorum.apiserver.memory.RequestMemory;
+import io.kvorum.apiserver.stale.WatchGuard;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.websocket.WebSocket;
 import io.kvorum.model.MappedList;
@@ -16,6 +15,7 @@ import io.kvorum.registry.cache.StoredObject;
 import io.kvorum.registry.cache.WatchEvent;
 import io.kvorum.registry.request.WatchOptions;
 import io.kvorum.registry.storage.ObjectFormat;
+import io.kvorum.registry.storage.ObjectReader;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +67,11 @@ public final class WatchResponder {
         if (!registry.awaitVersion(options.resourceVersion(), Duration.ZERO)) {
             try (EventStream out = open(exchange, writer)) {
                 out.flush();
-                awaitWatch(options, deadline, out, () -> new Stream(start(type, options, terms), terms, converter, out, sent));
+                awaitWatch(
+                        options,
+                        deadline,
+                        out,
+                        () -> new Stream(start(type, options, terms), terms, converter, out, sent));
             }
             return;
         }
@@ -114,11 +118,7 @@ public final class WatchResponder {
      * Waits for the watch to start. A watch from a future resourceVersion stays open without events until this server reaches that
      * version. If such a watch requests initial events, it times out, as a list does.
      */
-    private void awaitWatch(
-            WatchOptions options,
-            long deadline,
-            EventStream out,
-            Supplier<Stream> stream)
+    private void awaitWatch(WatchOptions options, long deadline, EventStream out, Supplier<Stream> stream)
             throws IOException {
         try {
             if (options.initialEvents() == WatchOptions.InitialEvents.ALWAYS

@@ -91,7 +91,8 @@ class ReadsWithoutQuorumTest {
 
         api.user = TRAEFIK;
 
-        assertThat(api.get(SLICES).at("/items/0/metadata/resourceVersion").stringValue()).isEqualTo(stored);
+        assertThat(api.get(SLICES).at("/items/0/metadata/resourceVersion").stringValue())
+                .isEqualTo(stored);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.kvorum.registry.cache;
 
-import io.kvorum.model.Key;
 import io.kvorum.apimachinery.selector.Selection;
+import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.MappedList;
 import io.kvorum.model.Revision;
@@ -41,7 +41,9 @@ public final class ObjectWatch {
 
     /** The keys that {@link #initialEvents} omits because their values are unreadable. Call it before that method. */
     public List<Key> unreadable() {
-        return initial == null ? List.of() : initial.unreadable().stream().filter(range::contains).toList();
+        return initial == null
+                ? List.of()
+                : initial.unreadable().stream().filter(range::contains).toList();
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.kvorum.engine.lease;
 
-import java.util.Optional;
 import io.kvorum.engine.request.AuthCheck;
 import io.kvorum.engine.request.Proposer;
 import io.kvorum.engine.request.Quota;
@@ -14,6 +13,7 @@ import io.kvorum.store.Fence;
 import io.kvorum.store.StoreException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -93,7 +93,10 @@ public final class Leases {
         if (fence != null && !clock.renew(id)) {
             throw new StoreException.LeaseNotFound();
         }
-        if (isKnownShorter || !(fence == null ? forwarded.renewAtLeader(id) : quorumChecks.stillLeads().test(fence))) {
+        if (isKnownShorter
+                || !(fence == null
+                        ? forwarded.renewAtLeader(id)
+                        : quorumChecks.stillLeads().test(fence))) {
             proposer.propose(new Command.LeaseCheckpoint(id, 0), null);
         }
         return lease.ttlSeconds();

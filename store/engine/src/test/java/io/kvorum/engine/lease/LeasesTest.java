@@ -3,7 +3,6 @@ package io.kvorum.engine.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.store.testing.FaultyLog;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.engine.request.AuthCheck;
@@ -17,6 +16,7 @@ import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.Consistency;
 import io.kvorum.store.Fence;
 import io.kvorum.store.StoreException;
+import io.kvorum.store.testing.FaultyLog;
 import io.kvorum.store.testing.SingleMemberLog;
 import io.kvorum.store.testing.StoreCalls;
 import java.lang.reflect.Proxy;
@@ -146,8 +146,10 @@ class LeasesTest {
 
         log.loseLeader();
 
-        assertThatThrownBy(() -> store.leases().keepAlive(grantedByTheMajority)).isInstanceOf(StoreException.NoQuorum.class);
-        assertThatThrownBy(() -> store.leases().state(grantedByTheMajority)).isInstanceOf(StoreException.NoQuorum.class);
+        assertThatThrownBy(() -> store.leases().keepAlive(grantedByTheMajority))
+                .isInstanceOf(StoreException.NoQuorum.class);
+        assertThatThrownBy(() -> store.leases().state(grantedByTheMajority))
+                .isInstanceOf(StoreException.NoQuorum.class);
         assertThatThrownBy(() -> store.leases().state(LEASE)).isInstanceOf(StoreException.NoQuorum.class);
     }
 

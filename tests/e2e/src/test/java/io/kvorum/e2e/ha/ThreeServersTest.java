@@ -3,8 +3,6 @@ package io.kvorum.e2e.ha;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.util.TreeMap;
-import java.util.Map;
 import io.kvorum.e2e.fixture.Await;
 import io.kvorum.e2e.fixture.ContinuousWriter;
 import io.kvorum.e2e.fixture.Distribution;
@@ -13,6 +11,8 @@ import io.kvorum.e2e.fixture.ServerCluster;
 import io.kvorum.e2e.fixture.Shell;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -101,7 +101,8 @@ class ThreeServersTest {
         HOSTS.forEach(host -> pods.put(host, new FencedPod(lab, cluster, host)));
         pods.values().forEach(FencedPod::awaitServing);
         String leader = cluster.leader(HOSTS);
-        String follower = HOSTS.stream().filter(host -> !host.equals(leader)).findFirst().orElseThrow();
+        String follower =
+                HOSTS.stream().filter(host -> !host.equals(leader)).findFirst().orElseThrow();
 
         assertFencedInPartition("a follower", follower, pods.get(follower));
         pods.get(leader).assertServing();
