@@ -15,6 +15,7 @@ import io.kvorum.backups.state.TargetState;
 import io.kvorum.backups.state.TokenConfirmation;
 import io.kvorum.backups.state.WriterRecord;
 import io.kvorum.backups.storage.BackupTarget;
+import io.kvorum.backups.storage.Location;
 import io.kvorum.backups.storage.Targets;
 import io.kvorum.certificates.BackupKeyRecord;
 import io.kvorum.membership.SharedRecord;
@@ -45,7 +46,14 @@ record BackupContext(
     BackupHistory history(BackupCatalogue catalogue) throws IOException {
         WriterRecord writer = WriterRecord.current(server.store());
         return BackupHistory.of(catalogue.backupsOf(server.clusterId()), writer.id(), writer.base(), server.now())
-                .withConfirmed(ConfirmedLosses.in(server.store()).read().ids());
+                .withConfirmed(ConfirmedLosses.in(server.store()).read().ids())
+                .withHidden(catalogue.marks().keySet());
+    }
+
+    /** See {@link BackupCatalogue#prepare}. */
+    void prepare(BackupCatalogue catalogue, Location location, BackupHistory history)
+            throws IOException, InterruptedException {
+        catalogue.prepare(location, setup, history, server.clusterId(), server.now());
     }
 
     /** Returns the losses in any target that the operator has not confirmed. Needs no quorum. */

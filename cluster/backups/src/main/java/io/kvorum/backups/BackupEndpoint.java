@@ -80,7 +80,13 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
         }
         boolean isDryRun = request.dryRun();
         return switch (request.operation()) {
-            case "list" -> onEach(targets, name, progress, each -> each.list(name));
+            case "list", "list-hidden" ->
+                onEach(
+                        targets,
+                        name,
+                        progress,
+                        each -> each.list(
+                                new BackupListing(name, request.operation().equals("list-hidden"))));
             case "save" -> {
                 String full = "%.100s-%d"
                         .formatted(

@@ -3,7 +3,6 @@ package io.kvorum.backups;
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.BackupManifest;
-import io.kvorum.backups.repository.BackupPruner;
 import io.kvorum.backups.repository.BackupRetention;
 import io.kvorum.backups.repository.BackupVerifier;
 import io.kvorum.backups.repository.SavedVolume;
@@ -27,30 +26,33 @@ import org.slf4j.LoggerFactory;
 record BackupOperations(BackupContext context, BackupTarget target, Consumer<String> progress) {
     private static final Logger LOG = LoggerFactory.getLogger(BackupOperations.class);
 
-    /** A target with less space may reject any upload. */
-    private static final long FULL_BYTES = 64L << 20;
-
-    /** The backups that an operation has saved, found, verified or deleted, and its problems. */
-    record Outcome(List<BackupManifest> backups, List<String> problems) {}
+    /**
+     * The backups that an operation has saved, found, verified or pruned, and its problems.
+     *
+     * @param hidden those of the backups that are hidden
+     */
+    record Outcome(List<BackupManifest> backups, List<String> problems, List<BackupManifest> hidden) {
+        Outcome(List<BackupManifest> backups, List<String> problems) {
+            this(backups, problems, new ArrayList<>());
+        }
+    }
 
     private interface Step {
         void run(BackupCatalogue catalogue, Outcome outcome) throws IOException, InterruptedException;
     }
 
-    Outcome list(String name) throws InterruptedException {
+    Outcome list(BackupListing listing) throws InterruptedException {
         return attempt((catalogue, outcome) -> {
-            outcome.backups()
-                    .addAll(
-                            name.isEmpty()
-                                    ? catalogue.backups().reversed()
-                                    : catalogue.named(name).stream().toList());
+            outcome.hidden().addAll(new Pruning(context, catalogue, progress).hidden());
+            outcome.backups().addAll(listing.select(catalogue, outcome.hidden(), progress));
             outcome.problems().addAll(catalogue.problems());
         });
     }
 
     Outcome save(String name, long slot) throws InterruptedException {
         Outcome result = attempt((catalogue, outcome) -> {
-            makeRoom(catalogue);
+            var pruning = new Pruning(context, catalogue, progress);
+            pruning.makeRoom();
             var run = new BackupRun(context, catalogue, progress);
             BackupManifest saved = run.save(name, slot);
             outcome.backups().add(saved);
@@ -65,12 +67,7 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
                     .update(state -> withCopies(state, history)
                             .withSlot(done.orElse(state.slot()))
                             .withMark(catalogue.keys().mark()));
-            outcome.problems()
-                    .addAll(delete(
-                            catalogue,
-                            history,
-                            expired(history, context.settings().retention()),
-                            false));
+            outcome.problems().addAll(pruning.applyRetention());
         });
         if (counts(result)) {
             context.state(target)
@@ -94,28 +91,6 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
     private boolean counts(Outcome result) {
         return result.problems().isEmpty()
                 || !context.server().isRestartingNodes().getAsBoolean();
-    }
-
-    /** After a failure on a full target, gives up the oldest backup that is kept only as a weekly or monthly one. */
-    private void makeRoom(BackupCatalogue catalogue) throws IOException, InterruptedException {
-        BackupRetention retention = context.settings().retention();
-        if (target.isS3()
-                || retention.equals(BackupRetention.ofCount(retention.count()))
-                || context.state(target).read().backup().failures() == 0
-                || catalogue.target().writable().stream().allMatch(location -> location.freeBytes() >= FULL_BYTES)) {
-            return;
-        }
-        BackupHistory history = context.history(catalogue);
-        List<BackupManifest> oldest = expired(history, BackupRetention.ofCount(retention.count())).reversed().stream()
-                .limit(1)
-                .toList();
-        if (!oldest.isEmpty()) {
-            LOG.atWarn()
-                    .addKeyValue("name", oldest.getFirst().name())
-                    .addKeyValue("subject", target)
-                    .log("the backup target is full; deleting its oldest backup");
-            delete(catalogue, history, oldest, true).forEach(progress);
-        }
     }
 
     private static TargetState withCopies(TargetState state, BackupHistory history) {
@@ -146,12 +121,7 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
     Outcome replaceToken() throws InterruptedException {
         return attempt((catalogue, _) -> {
             for (Location location : catalogue.target().writable()) {
-                catalogue
-                        .repository(location)
-                        .prepare(
-                                context.setup(),
-                                context.history(catalogue),
-                                context.server().now());
+                context.prepare(catalogue, location, context.history(catalogue));
             }
             context.state(target)
                     .update(state -> state.withMark(catalogue.keys().mark()));
@@ -185,56 +155,18 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
         return result;
     }
 
-    /** Deletes the backups that the request selects, or else those beyond the server's retention. */
     Outcome prune(BackupRequest request) throws InterruptedException {
         return attempt((catalogue, outcome) -> {
-            BackupHistory before = context.history(catalogue);
-            outcome.backups().addAll(selectForPruning(request, catalogue, before));
+            Outcome pruned = new Pruning(context, catalogue, progress).prune(request);
+            outcome.backups().addAll(pruned.backups());
+            outcome.problems().addAll(pruned.problems());
+            outcome.hidden().addAll(pruned.hidden());
             if (!request.dryRun()
-                    && (request.name().isEmpty() || !outcome.backups().isEmpty())) {
-                outcome.problems().addAll(delete(catalogue, before, outcome.backups(), true));
+                    && (request.name().isEmpty() || !pruned.backups().isEmpty())) {
                 BackupHistory history = context.history(catalogue);
                 context.state(target).update(state -> withCopies(state, history));
             }
         });
-    }
-
-    private List<BackupManifest> selectForPruning(
-            BackupRequest request, BackupCatalogue catalogue, BackupHistory history) throws IOException {
-        if (!request.name().isEmpty()) {
-            return catalogue.named(request.name()).stream().toList();
-        }
-        if (request.operation().equals("prune-other-writers")) {
-            return history.rivals();
-        }
-        Integer count = request.retention();
-        return count == null
-                ? expired(history, context.settings().retention())
-                : BackupRetention.ofCount(count)
-                        .expired(history.managed(context.server().now()), neededForRestores());
-    }
-
-    private List<String> delete(
-            BackupCatalogue catalogue, BackupHistory history, List<BackupManifest> backups, boolean isThorough)
-            throws IOException, InterruptedException {
-        var pruner = new BackupPruner(
-                catalogue,
-                context.state(target).read().damaged(),
-                history.isAlone(context.server().now()),
-                progress);
-        List<String> problems = pruner.delete(backups, context.server().clusterId(), isThorough);
-        context.state(target).update(state -> state.withDamage(pruner.damaged()));
-        return problems;
-    }
-
-    private List<BackupManifest> expired(BackupHistory history, BackupRetention retention) {
-        return history.expired(retention, neededForRestores(), context.server().now());
-    }
-
-    private List<String> neededForRestores() {
-        return context.restores().read().waiting().stream()
-                .map(request -> request.source().backup())
-                .toList();
     }
 
     private Outcome attempt(Step step) throws InterruptedException {

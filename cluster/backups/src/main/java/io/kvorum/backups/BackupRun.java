@@ -81,9 +81,7 @@ final class BackupRun {
         progress.accept("saving the cluster data to " + catalogue.target().target());
         locations.addAll(catalogue.target().writable());
         BackupHistory history = history();
-        onEachLocation(location -> catalogue
-                .repository(location)
-                .prepare(context.setup(), history, context.server().now()));
+        onEachLocation(location -> context.prepare(catalogue, location, history));
         long sequence = catalogue.backups().stream()
                         .mapToLong(BackupManifest::sequence)
                         .max()
@@ -125,11 +123,8 @@ final class BackupRun {
             return history;
         }
         WriterRecord renewed = WriterRecord.renew(context.server().store());
-        return new BackupHistory(
-                history.all(),
-                new BackupWriter(
-                        renewed.id(), renewed.base(), last, context.server().now()),
-                history.confirmed());
+        return history.withWriter(new BackupWriter(
+                renewed.id(), renewed.base(), last, context.server().now()));
     }
 
     private BackupManifest complete(BackupManifest manifest, BackupHistory history) throws IOException {

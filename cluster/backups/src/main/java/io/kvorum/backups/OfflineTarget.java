@@ -2,7 +2,9 @@ package io.kvorum.backups;
 
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupKeys;
+import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.ClusterRepository;
+import io.kvorum.backups.repository.HiddenMark;
 import io.kvorum.backups.restore.RestoreRequest;
 import io.kvorum.backups.restore.SitePlan;
 import io.kvorum.backups.storage.BackupTarget;
@@ -17,6 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A target that a command reads with only the token, while no server runs. Not thread-safe. */
@@ -30,11 +35,12 @@ public final class OfflineTarget implements AutoCloseable {
         this.catalogue = BackupCatalogue.read(targets.open(target), keys, new HashMap<>());
     }
 
-    /** Returns the result of {@code k3s backup list}, for one name or else for all. */
-    public ObjectNode list(String name) {
-        List<ObjectNode> backups = catalogue.backups().reversed().stream()
-                .filter(each -> name.isEmpty() || each.name().equals(name))
-                .map(each -> each.describe(catalogue.target().target()))
+    /** Returns the result of {@code k3s backup list}. */
+    public ObjectNode list(BackupListing listing, Consumer<String> notes) {
+        String name = listing.name();
+        Set<BackupManifest> hidden = catalogue.marks().keySet();
+        List<ObjectNode> backups = listing.select(catalogue, hidden, notes).stream()
+                .map(each -> each.describe(catalogue.target().target()).put("hidden", hidden.contains(each)))
                 .toList();
         return BackupEndpoint.result(
                 "backups",
@@ -50,7 +56,23 @@ public final class OfflineTarget implements AutoCloseable {
             throw new BackupFailed("the newest backup is unknown, so name one from k3s backup list: "
                     + catalogue.problems().getFirst());
         }
-        return SitePlan.of(catalogue.target().target(), catalogue.backups(), order);
+        List<BackupManifest> pruned = catalogue.marks().entrySet().stream()
+                .filter(each -> order.name().isEmpty() && each.getValue().reason() != HiddenMark.Reason.EXPIRED)
+                .map(Map.Entry::getKey)
+                .toList();
+        SitePlan plan = SitePlan.of(
+                catalogue.target().target(),
+                catalogue.backups().stream()
+                        .filter(each -> !pruned.contains(each))
+                        .toList(),
+                order);
+        pruned.stream()
+                .findFirst()
+                .ifPresent(newest -> plan.notes()
+                        .add(
+                                "note: backups of another writer are hidden; to restore their newest, of %s, add its name %s"
+                                        .formatted(newest.time(), newest.name())));
+        return plan;
     }
 
     public static ObjectNode describe(SitePlan plan) {

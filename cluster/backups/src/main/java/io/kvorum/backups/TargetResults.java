@@ -31,7 +31,9 @@ final class TargetResults {
             }
             return;
         }
-        outcome.backups().forEach(backup -> backups.add(backup.describe(target)));
+        outcome.backups()
+                .forEach(backup -> backups.add(
+                        backup.describe(target).put("hidden", outcome.hidden().contains(backup))));
         outcome.problems().forEach(problem -> problems.add(target + ": " + problem));
     }
 

@@ -75,7 +75,7 @@ class BackupRetentionTest {
     }
 
     private static List<String> expired(int count, BackupManifest... backups) {
-        return BackupRetention.ofCount(count).expired(List.of(backups), List.of()).stream()
+        return BackupRetention.only(count).expired(List.of(backups), List.of()).stream()
                 .map(BackupManifest::name)
                 .toList();
     }

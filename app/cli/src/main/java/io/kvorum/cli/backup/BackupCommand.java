@@ -1,5 +1,6 @@
 package io.kvorum.cli.backup;
 
+import io.kvorum.backups.BackupListing;
 import io.kvorum.backups.restore.RestoreOrder;
 import io.kvorum.cli.options.CommandGroup;
 import io.kvorum.cli.snapshot.SnapshotS3Flags;
@@ -65,6 +66,9 @@ public final class BackupCommand extends CommandGroup {
         @Mixin
         private SnapshotS3Flags s3 = new SnapshotS3Flags();
 
+        @Option(names = "--hidden", description = "List the pruned backups, which can be restored by name for 14 days.")
+        private boolean listsHidden;
+
         @Parameters(
                 paramLabel = "NAME",
                 arity = "0..1",
@@ -77,8 +81,11 @@ public final class BackupCommand extends CommandGroup {
             return flags.output()
                     .backups(
                             flags.namesTargetAndToken()
-                                    ? flags.offline(s3, target -> target.list(name))
-                                    : flags.send("list", name),
+                                    ? flags.offline(
+                                            s3,
+                                            target -> target.list(
+                                                    new BackupListing(name, listsHidden), flags.output()::progress))
+                                    : flags.send(listsHidden ? "list-hidden" : "list", name),
                             !name.isEmpty());
         }
     }
@@ -108,7 +115,8 @@ public final class BackupCommand extends CommandGroup {
     @Command(
             name = "prune",
             mixinStandardHelpOptions = true,
-            description = "Delete the backups beyond the retention, or one backup, and free their space.")
+            description =
+                    "Hide the backups beyond the retention for 14 days, or with a name or --retention delete backups at once. Free unused space.")
     static final class Prune implements Callable<Integer> {
         @Mixin
         private BackupFlags flags;
@@ -117,15 +125,16 @@ public final class BackupCommand extends CommandGroup {
                 names = {"--retention", "--backup-retention"},
                 paramLabel = "COUNT",
                 description =
-                        "Number of scheduled backups, and of on-demand ones, to keep (default: the server's setting).")
+                        "Keep this number of scheduled backups, and of on-demand ones, and delete all others at once, including weekly and monthly ones.")
         private @Nullable Integer retention;
 
         @Option(
                 names = "--other-writers",
-                description = "Delete the backups that another copy of this cluster has saved meanwhile.")
+                description =
+                        "Hide the backups that another copy of this cluster has saved meanwhile. They are deleted after 14 days.")
         private boolean ofOtherWriters;
 
-        @Option(names = "--dry-run", description = "Show what would be deleted.")
+        @Option(names = "--dry-run", description = "Show what would be hidden or deleted.")
         private boolean isDryRun;
 
         @Parameters(paramLabel = "NAME", arity = "0..1", defaultValue = "", description = "Backup to delete.")
@@ -138,10 +147,10 @@ public final class BackupCommand extends CommandGroup {
                     !ofOtherWriters || (retention == null && name.isEmpty()),
                     "--other-writers takes no name or retention");
             return flags.output()
-                    .sentences(
+                    .pruned(
                             flags.send(
                                     ofOtherWriters ? "prune-other-writers" : "prune", name, isDryRun, retention, null),
-                            isDryRun ? "would be deleted" : "was deleted");
+                            isDryRun);
         }
     }
 

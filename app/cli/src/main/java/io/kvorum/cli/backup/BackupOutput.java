@@ -4,6 +4,7 @@ import io.kvorum.cli.options.OutputFormat;
 import io.kvorum.restic.job.VolumeResult;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -56,11 +57,23 @@ record BackupOutput(OutputFormat format, PrintWriter out, PrintWriter err) {
     }
 
     int sentences(JsonNode result, String predicate) {
+        return sentences(result, _ -> predicate);
+    }
+
+    int pruned(JsonNode result, boolean isDryRun) {
+        return sentences(
+                result,
+                backup -> (isDryRun ? "would be " : "was ")
+                        + (backup.path("hidden").asBoolean(false) ? "hidden for 14 days" : "deleted"));
+    }
+
+    private int sentences(JsonNode result, Function<JsonNode, String> predicate) {
         return print(
                 result,
                 () -> result.path("backups")
                         .forEach(backup -> out.printf(
-                                "Backup %s in %s %s.%n", text(backup, "name"), text(backup, "target"), predicate)));
+                                "Backup %s in %s %s.%n",
+                                text(backup, "name"), text(backup, "target"), predicate.apply(backup))));
     }
 
     int restores(JsonNode result, String conclusion) {

@@ -26,7 +26,7 @@ final class BackupOptions {
             GROUP.flag("backup-disable-schedule", OptionType.BOOLEAN).help("Save backups only on demand");
     private static final Option<Integer> RETENTION = GROUP.flag("backup-retention", OptionType.COUNT)
             .help(
-                    "Number of scheduled backups, and of on-demand ones, to keep in each target; 0 keeps all. Unset: 14, and also 5 weekly and 12 monthly backups");
+                    "Number of scheduled backups, and of on-demand ones, to keep in each target, beside 5 weekly and 12 monthly backups; 0 keeps all (default 14)");
     static final Option<Boolean> DRILL = GROUP.flag("backup-drill", OptionType.BOOLEAN)
             .scope(Scope.NODE)
             .help(

@@ -330,7 +330,7 @@ record Remedy(String action, String check, String command) {
                         "kubectl get pvc -A");
             case BACKUP_SECOND_WRITER ->
                 new Remedy(
-                        "Stop the copy that is not the site. Then run `k3s backup prune --other-writers` on the site, which deletes the copy's backups.",
+                        "Stop the copy that is not the site. Then run `k3s backup prune --other-writers` on the site, which hides the copy's backups for 14 days and then deletes them.",
                         "backups",
                         "k3s backup list");
             case TOKEN_COPY_OUTDATED ->

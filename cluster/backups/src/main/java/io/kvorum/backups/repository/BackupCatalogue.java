@@ -2,17 +2,26 @@ package io.kvorum.backups.repository;
 
 import io.kvorum.backups.storage.Location;
 import io.kvorum.backups.storage.OpenTarget;
+import io.kvorum.nodestate.replaced.Erasure;
+import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.RepositoryFiles;
 import io.kvorum.restic.ResticFailed;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 
 /** The backups in all locations of a target. It owns the open target. Any thread may read it while none changes it. */
@@ -26,6 +35,7 @@ public final class BackupCatalogue implements AutoCloseable {
     private final BackupKeys keys;
     private final Map<String, BackupManifest> cache;
     private final List<Copy> copies = new ArrayList<>();
+    private final Map<Location, List<HiddenMark>> marks = new LinkedHashMap<>();
     private final Map<Location, String> problems = new LinkedHashMap<>();
 
     private BackupCatalogue(OpenTarget target, BackupKeys keys, Map<String, BackupManifest> cache) {
@@ -57,6 +67,9 @@ public final class BackupCatalogue implements AutoCloseable {
                 for (RepositoryFiles.Entry snapshot :
                         repository(location).files().list("snapshots")) {
                     readOne(location, snapshot.name());
+                }
+                for (RepositoryFiles.Entry file : repository(location).files().list(HiddenMark.DIRECTORY)) {
+                    HiddenMark.parse(file.name()).ifPresent(marksIn(location)::add);
                 }
             } catch (IOException | BackupFailed e) {
                 problems.put(location, BackupFailed.describe(e));
@@ -103,8 +116,34 @@ public final class BackupCatalogue implements AutoCloseable {
         return other;
     }
 
-    public ClusterRepository repository(Location location) {
+    ClusterRepository repository(Location location) {
         return new ClusterRepository(target, location, keys);
+    }
+
+    /** Creates the repository {@code cluster} if needed, makes the current token open it, and removes the keys that no backup needs. */
+    public void prepare(Location location, RepositorySetup setup, BackupHistory history, String cluster, Instant now)
+            throws IOException, InterruptedException {
+        String tag = BackupKeys.clusterTag(cluster);
+        var current = new TokenKeys.Key(keys.mark(), history.writer().id(), tag);
+        TokenKeys existing = repository(location).prepare(setup, current);
+        // An unreadable manifest may be that of another writer.
+        if (!isComplete(location) || existing.byId().values().stream().allMatch(current::equals)) {
+            return;
+        }
+        // A cluster's first backup has volume repositories before it has a manifest.
+        Set<String> others = Stream.concat(
+                        backups().stream().map(each -> BackupKeys.clusterTag(each.cluster())),
+                        location.files().directories("volumes").stream()
+                                .filter(name -> name.matches("[0-9a-f]{12}-.*"))
+                                .map(name -> name.split("-", 2)[0]))
+                .filter(each -> !each.equals(tag))
+                .collect(Collectors.toSet());
+        for (String id : existing.obsolete(current, history, others, now)) {
+            Erasure.erase(
+                    "key %.8s in %s".formatted(id, target.target()),
+                    new Grounds.OtherCopy("the key for the current token"),
+                    () -> repository(location).files().delete("keys/" + id));
+        }
     }
 
     /** Returns the reasons why backups may be missing from this catalogue. */
@@ -121,7 +160,7 @@ public final class BackupCatalogue implements AutoCloseable {
         return !problems.containsKey(location);
     }
 
-    /** Returns the backups, newest first. */
+    /** Returns the backups, including the hidden ones, newest first. */
     public List<BackupManifest> backups() {
         return copies.stream()
                 .map(Copy::manifest)
@@ -164,12 +203,60 @@ public final class BackupCatalogue implements AutoCloseable {
         return copy.repository().extract(copy.snapshot());
     }
 
-    void forget(BackupManifest backup) throws IOException {
-        for (Copy copy : copiesOf(backup)) {
-            copy.repository().files().delete("snapshots/" + copy.snapshot());
-            cache.remove(copy.snapshot());
-            copies.remove(copy);
+    /** Returns the latest mark of each hidden backup, newest backup first. */
+    public Map<BackupManifest, HiddenMark> marks() {
+        Map<String, HiddenMark> latest = marks.values().stream()
+                .flatMap(List::stream)
+                .collect(Collectors.toMap(
+                        HiddenMark::backup,
+                        Function.identity(),
+                        BinaryOperator.maxBy(
+                                Comparator.comparingLong(HiddenMark::sequence).thenComparing(HiddenMark::time))));
+        Map<BackupManifest, HiddenMark> found = new LinkedHashMap<>();
+        for (BackupManifest backup : backups()) {
+            Optional.ofNullable(latest.get(HiddenMark.idOf(backup))).ifPresent(mark -> found.put(backup, mark));
         }
+        return found;
+    }
+
+    /** Starts the backup's grace period, also if it is hidden already. */
+    public void hide(BackupManifest backup, HiddenMark.Reason reason, Instant now) throws IOException {
+        show(backup);
+        var mark = new HiddenMark(
+                HiddenMark.idOf(backup), reason, now, backups().getFirst().sequence());
+        for (Copy copy : copiesOf(backup)) {
+            if (copy.repository().location().problem().isEmpty()) {
+                copy.repository().files().write(mark.file(), 0, InputStream.nullInputStream());
+                marksIn(copy.repository().location()).add(mark);
+            }
+        }
+    }
+
+    public void show(BackupManifest backup) throws IOException {
+        String id = HiddenMark.idOf(backup);
+        for (Map.Entry<Location, List<HiddenMark>> location : marks.entrySet()) {
+            for (HiddenMark mark : List.copyOf(location.getValue())) {
+                if (mark.backup().equals(id)) {
+                    repository(location.getKey()).files().delete(mark.file());
+                    location.getValue().remove(mark);
+                }
+            }
+        }
+    }
+
+    private List<HiddenMark> marksIn(Location location) {
+        return marks.computeIfAbsent(location, _ -> new ArrayList<>());
+    }
+
+    void forget(BackupManifest backup, Grounds grounds) throws IOException {
+        Erasure.erase("backup %s in %s".formatted(backup.name(), target.target()), grounds, () -> {
+            for (Copy copy : copiesOf(backup)) {
+                copy.repository().files().delete("snapshots/" + copy.snapshot());
+                cache.remove(copy.snapshot());
+                copies.remove(copy);
+            }
+        });
+        show(backup);
     }
 
     @Override

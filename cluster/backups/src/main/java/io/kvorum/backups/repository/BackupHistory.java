@@ -19,15 +19,17 @@ import java.util.stream.Stream;
  *
  * @param all newest first
  * @param confirmed the IDs of the losses that the operator has confirmed
+ * @param hidden the backups that have a {@link HiddenMark}
  */
-public record BackupHistory(List<BackupManifest> all, BackupWriter writer, List<String> confirmed) {
+public record BackupHistory(
+        List<BackupManifest> all, BackupWriter writer, List<String> confirmed, Set<BackupManifest> hidden) {
     /** A site that is only switched off returns within this time, and this number of backups confirms the clock. */
     private static final Duration PROBATION = Duration.ofDays(14);
 
     private static final int PROBATION_BACKUPS = 14;
 
     public BackupHistory(List<BackupManifest> all, BackupWriter writer) {
-        this(all, writer, List.of());
+        this(all, writer, List.of(), Set.of());
     }
 
     /** Finds the writer in its backups, or starts it after the existing ones. */
@@ -71,7 +73,15 @@ public record BackupHistory(List<BackupManifest> all, BackupWriter writer, List<
     }
 
     public BackupHistory withConfirmed(List<String> losses) {
-        return new BackupHistory(all, writer, losses);
+        return new BackupHistory(all, writer, losses, hidden);
+    }
+
+    public BackupHistory withHidden(Set<BackupManifest> backups) {
+        return new BackupHistory(all, writer, confirmed, backups);
+    }
+
+    public BackupHistory withWriter(BackupWriter other) {
+        return new BackupHistory(all, other, confirmed, hidden);
     }
 
     public List<BackupManifest> own() {
@@ -101,13 +111,23 @@ public record BackupHistory(List<BackupManifest> all, BackupWriter writer, List<
                 .toList();
     }
 
+    /** Returns the rivals that no {@code prune --other-writers} has hidden. */
+    public List<BackupManifest> visibleRivals() {
+        return rivals().stream().filter(each -> !hidden.contains(each)).toList();
+    }
+
     /** Returns true if this is the only writer, so that it may also delete what the earlier ones have written. */
     public boolean isAlone(Instant now) {
+        return own().size() == all.size()
+                || (hasOutlasted(writer.created(), writer.since(), now) && rivals().isEmpty());
+    }
+
+    /** Returns true if both the clock and the backups since that sequence number show that a probation has ended. */
+    boolean hasOutlasted(Instant start, long sequence, Instant now) {
         List<BackupManifest> own = own();
-        boolean hasLasted = !own.isEmpty()
-                && own.getFirst().sequence() - writer.since() >= PROBATION_BACKUPS
-                && writer.created().plus(PROBATION).isBefore(now);
-        return own.size() == all.size() || (hasLasted && rivals().isEmpty());
+        return !own.isEmpty()
+                && own.getFirst().sequence() - sequence >= PROBATION_BACKUPS
+                && start.plus(PROBATION).isBefore(now);
     }
 
     /** Returns the backups to which this writer applies its retention. */

@@ -18,7 +18,12 @@ public record BackupKeys(String token, String key) {
 
     /** Returns the prefix of the names of one cluster's volume repositories. */
     public static String repositoryPrefix(String cluster) {
-        return "volumes/" + Sha256.hex(cluster).substring(0, 12) + "-";
+        return "volumes/" + clusterTag(cluster) + "-";
+    }
+
+    /** Identifies a cluster in the unencrypted parts of a target. */
+    public static String clusterTag(String cluster) {
+        return Sha256.hex(cluster).substring(0, 12);
     }
 
     /**

@@ -91,7 +91,7 @@ public record BackupManifest(
                         .put("node", each.source().node())
                         .put("time", each.time().toString())
                         .put("consistency", each.result().consistency())
-                        .put("bytes", each.result().bytes())
+                        .put("bytes", each.hasData() ? each.result().bytes() : 0)
                         .put("freezeMillis", each.result().freezeMillis())
                         .put("repository", each.repository())
                         .put("snapshot", each.result().snapshot())

@@ -1,6 +1,8 @@
 package io.kvorum.backups.repository;
 
 import io.kvorum.backups.storage.Location;
+import io.kvorum.nodestate.replaced.Erasure;
+import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.RepositoryFiles;
 import io.kvorum.restic.Restic;
@@ -27,6 +29,9 @@ public final class BackupPruner {
     private final Consumer<String> progress;
     private final List<String> problems = new ArrayList<>();
 
+    /** @param isExclusive true if no other writer or cluster can be uploading to it */
+    private record Repository(Location location, String name, boolean isExclusive) {}
+
     private interface Prune {
         void run(String... arguments) throws IOException, InterruptedException;
     }
@@ -51,11 +56,12 @@ public final class BackupPruner {
      * @param isThorough true to also prune the repositories that lose no backup, which discards interrupted uploads
      * @return the problems
      */
-    public List<String> delete(List<BackupManifest> expired, String cluster, boolean isThorough)
+    public List<String> delete(Map<BackupManifest, Grounds> backups, String cluster, boolean isThorough)
             throws IOException, InterruptedException {
-        for (BackupManifest backup : expired) {
-            progress.accept("deleting " + backup.name());
-            catalogue.forget(backup);
+        List<BackupManifest> expired = List.copyOf(backups.keySet());
+        for (Map.Entry<BackupManifest, Grounds> backup : backups.entrySet()) {
+            progress.accept("deleting " + backup.getKey().name());
+            catalogue.forget(backup.getKey(), backup.getValue());
         }
         Map<String, List<SavedVolume>> kept = byRepository(catalogue.backups());
         Map<String, List<SavedVolume>> dropped = byRepository(expired);
@@ -69,11 +75,10 @@ public final class BackupPruner {
             }
             for (String directory : location.files().directories("volumes")) {
                 String repository = "volumes/" + directory;
-                if ((isAlone && repository.startsWith(BackupKeys.repositoryPrefix(cluster)))
-                        || dropped.containsKey(repository)) {
+                boolean isExclusive = isAlone && repository.startsWith(BackupKeys.repositoryPrefix(cluster));
+                if (isExclusive || dropped.containsKey(repository)) {
                     clean(
-                            location,
-                            repository,
+                            new Repository(location, repository, isExclusive),
                             kept.getOrDefault(repository, List.of()),
                             dropped.getOrDefault(repository, List.of()),
                             isThorough);
@@ -88,18 +93,24 @@ public final class BackupPruner {
         return problems;
     }
 
-    private void clean(
-            Location location, String repository, List<SavedVolume> kept, List<SavedVolume> dropped, boolean isThorough)
+    private void clean(Repository place, List<SavedVolume> kept, List<SavedVolume> dropped, boolean isThorough)
             throws IOException, InterruptedException {
+        Location location = place.location();
+        String repository = place.name();
         RepositoryFiles files = location.repository(repository);
         if (kept.isEmpty()) {
-            RepositorySetup.delete(files);
+            Erasure.erase(
+                    "repository %s in %s"
+                            .formatted(repository, catalogue.target().target()),
+                    new Grounds.Retention("that a repository ends with its last backup"),
+                    () -> RepositorySetup.delete(files));
             return;
         }
         boolean losesBackup = false;
         for (RepositoryFiles.Entry snapshot : files.list("snapshots")) {
             Predicate<SavedVolume> names = volume -> volume.result().snapshot().equals(snapshot.name());
-            if (kept.stream().noneMatch(names) && (isAlone || dropped.stream().anyMatch(names))) {
+            if (kept.stream().noneMatch(names)
+                    && (place.isExclusive() || dropped.stream().anyMatch(names))) {
                 files.delete("snapshots/" + snapshot.name());
                 losesBackup |= dropped.stream().anyMatch(names);
             }
@@ -145,7 +156,7 @@ public final class BackupPruner {
         }
     }
 
-    private static Map<String, List<SavedVolume>> byRepository(List<BackupManifest> backups) {
+    static Map<String, List<SavedVolume>> byRepository(List<BackupManifest> backups) {
         return backups.stream()
                 .flatMap(each -> each.volumes().stream())
                 .filter(each -> !each.source().excluded())

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Selects the backups to delete. Pure.
+ * Selects the backups that expire. Pure.
  *
  * @param count the number of scheduled backups, and of on-demand ones, to keep; 0 keeps all
  * @param weeks the number of weeks whose last backup is kept too
@@ -23,7 +23,13 @@ import java.util.function.UnaryOperator;
 public record BackupRetention(int count, int weeks, int months) {
     public static final BackupRetention DEFAULT = new BackupRetention(14, 5, 12);
 
+    /** The default with another count. */
     public static BackupRetention ofCount(int count) {
+        return new BackupRetention(count, DEFAULT.weeks, DEFAULT.months);
+    }
+
+    /** Keeps no weekly or monthly backups. */
+    public static BackupRetention only(int count) {
         return new BackupRetention(count, 0, 0);
     }
 

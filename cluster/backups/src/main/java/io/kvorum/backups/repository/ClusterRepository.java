@@ -12,7 +12,7 @@ import io.kvorum.restic.ResticFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The repository {@code cluster} of one location, with one snapshot for each backup. It has two restic keys: the token, for restores,
+ * The repository {@code cluster} of one location, with one snapshot for each backup. A cluster has two restic keys: its token, for restores,
  * and the cluster's backup key, with which a server replaces the other after a token rotation. Thread-safe.
  */
 public record ClusterRepository(OpenTarget target, Location location, BackupKeys keys) {
@@ -37,20 +37,14 @@ public record ClusterRepository(OpenTarget target, Location location, BackupKeys
 
     private static final String MANIFEST = "manifest.json";
     private static final int MAX_MANIFEST_CHARS = 8 << 20;
-    private static final String WRITER = "writer:";
 
-    /** @param mark see {@link BackupKeys#mark} */
-    private record TokenKey(String mark, String writer) {}
-
-    /** Creates the repository if needed, and makes the current token open it. Removes the other tokens, unless another writer may need them. */
-    public void prepare(RepositorySetup setup, BackupHistory history, Instant now)
-            throws IOException, InterruptedException {
+    /** Creates the repository and this key if they are missing. Returns the token keys that existed before. */
+    TokenKeys prepare(RepositorySetup setup, TokenKeys.Key current) throws IOException, InterruptedException {
         setup.prepare(restic(keys.key()));
-        Map<String, TokenKey> existing = tokenKeys();
-        String writer = WRITER + history.writer().id();
-        if (existing.values().stream().noneMatch(key -> key.mark().equals(keys.mark()))) {
+        Map<String, TokenKeys.Key> existing = tokenKeys();
+        if (!existing.containsValue(current)) {
             try {
-                addTokenKey(writer);
+                addTokenKey(current);
             } catch (ResticFailed e) {
                 if (e.exitCode() != ResticFailed.WRONG_PASSWORD) {
                     throw e;
@@ -62,15 +56,10 @@ public record ClusterRepository(OpenTarget target, Location location, BackupKeys
                         "add",
                         "--new-password-file=/dev/stdin",
                         "--user=cluster");
-                addTokenKey(writer);
+                addTokenKey(current);
             }
         }
-        for (Map.Entry<String, TokenKey> key : existing.entrySet()) {
-            if (!key.getValue().mark().equals(keys.mark())
-                    && (key.getValue().writer().equals(writer) || history.isAlone(now))) {
-                files().delete("keys/" + key.getKey());
-            }
-        }
+        return new TokenKeys(existing);
     }
 
     /** Saves the directory {@link #CONTENT} with this manifest, and returns the ID of the snapshot. */
@@ -105,7 +94,11 @@ public record ClusterRepository(OpenTarget target, Location location, BackupKeys
 
     /** Runs restic with the token, or with the backup key if the token was rotated since the last backup. */
     void run(UnaryOperator<ResticCommand> options, String... arguments) throws IOException, InterruptedException {
-        Stream<String> hint = tokenKeys().keySet().stream().limit(1).map(id -> "--key-hint=" + id);
+        Stream<String> hint = tokenKeys().entrySet().stream()
+                .sorted(Comparator.comparing(
+                        each -> keys.key().isEmpty() || !each.getValue().mark().equals(keys.mark())))
+                .limit(1)
+                .map(each -> "--key-hint=" + each.getKey());
         String[] all = Stream.concat(Stream.of(arguments), hint).toArray(String[]::new);
         for (String password : keys.key().isEmpty() ? List.of(keys.token()) : List.of(keys.token(), keys.key())) {
             try {
@@ -118,7 +111,7 @@ public record ClusterRepository(OpenTarget target, Location location, BackupKeys
             }
         }
         throw new BackupFailed(
-                "the token does not open the backups in %s; they need the token that their cluster had at its last backup to this target"
+                "the token does not open the backups in %s; they need the token that their cluster had at its last backup to this target. If they are those of another cluster, give this one its own directory or prefix"
                         .formatted(target.target()));
     }
 
@@ -128,25 +121,26 @@ public record ClusterRepository(OpenTarget target, Location location, BackupKeys
         return Optional.ofNullable(last.get()).orElseThrow(() -> new IOException("restic printed no result"));
     }
 
-    private void addTokenKey(String writer) throws IOException, InterruptedException {
+    private void addTokenKey(TokenKeys.Key key) throws IOException, InterruptedException {
         restic(keys.key())
-                .command("key", "add", "--new-password-file=/dev/stdin", "--user=" + keys.mark(), "--host=" + writer)
+                .command("key", "add", "--new-password-file=/dev/stdin", "--user=" + key.mark(), "--host=" + key.host())
                 .withInput(keys.token())
                 .run();
     }
 
     /** Returns the keys for a token, by their IDs. A key's user and host names are not encrypted. */
-    private Map<String, TokenKey> tokenKeys() throws IOException {
-        Map<String, TokenKey> found = new TreeMap<>();
+    private Map<String, TokenKeys.Key> tokenKeys() throws IOException {
+        Map<String, TokenKeys.Key> found = new TreeMap<>();
         for (RepositoryFiles.Entry key : files().list("keys")) {
             files().read("keys/" + key.name(), new RepositoryFiles.Span(0, 4096), (length, content) -> {
                 byte[] bytes = content.readNBytes((int) length);
                 if (Sha256.hex(bytes).equals(key.name())) {
                     JsonNode json = JsonMapper.shared().readTree(bytes);
-                    String host = json.path("hostname").asString("");
                     found.put(
                             key.name(),
-                            new TokenKey(json.path("username").asString(""), host.startsWith(WRITER) ? host : WRITER));
+                            TokenKeys.Key.parse(
+                                    json.path("username").asString(""),
+                                    json.path("hostname").asString("")));
                 }
             });
         }

@@ -23,6 +23,11 @@ public record SavedVolume(LocalVolume source, String repository, String password
         return hasData() && (result.error().isEmpty() || !result.consistency().equals(VolumeResult.LIVE));
     }
 
+    /** Returns the space that the volume needs in a target that was too full for it; 0 in any other case. */
+    public long neededBytes() {
+        return hasData() ? 0 : result.bytes();
+    }
+
     public String snapshotFile() {
         return repository + "/snapshots/" + result.snapshot();
     }

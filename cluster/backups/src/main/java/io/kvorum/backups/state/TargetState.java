@@ -4,7 +4,6 @@ import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.membership.SharedRecord;
-import io.kvorum.model.Sha256;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.snapshot.schedule.SaveRules;
 import io.kvorum.store.Store;
@@ -65,8 +64,7 @@ public record TargetState(
     }
 
     public static SharedRecord<TargetState> in(Store store, BackupTarget target) {
-        return BackupRecords.of(
-                store, "targets/" + Sha256.hex(target.text()).substring(0, 16), TargetState.class, INITIAL);
+        return BackupRecords.of(store, "targets", target, TargetState.class, INITIAL);
     }
 
     public TargetState saved(Instant time, Map<String, Copy> copies) {
@@ -101,7 +99,7 @@ public record TargetState(
                 volumes,
                 damaged,
                 sequence,
-                history.rivals().stream()
+                history.visibleRivals().stream()
                         .findFirst()
                         .map(rival -> "%s, from %s"
                                 .formatted(rival.name(), rival.writer().describe()))

@@ -1,0 +1,159 @@
+package io.kvorum.backups;
+
+import io.kvorum.backups.repository.BackupCatalogue;
+import io.kvorum.backups.repository.BackupHistory;
+import io.kvorum.backups.repository.BackupManifest;
+import io.kvorum.backups.repository.BackupPruner;
+import io.kvorum.backups.repository.BackupRetention;
+import io.kvorum.backups.repository.HiddenMark;
+import io.kvorum.backups.repository.HiddenMark.Reason;
+import io.kvorum.backups.repository.PrunePlan;
+import io.kvorum.backups.repository.SpaceRecovery;
+import io.kvorum.backups.state.BackupRecords;
+import io.kvorum.backups.storage.BackupTarget;
+import io.kvorum.membership.SharedRecord;
+import io.kvorum.nodestate.replaced.Grounds;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Hides and deletes the backups of one open target. Except for {@link #hidden}, the caller holds the backup lock. */
+record Pruning(BackupContext context, BackupCatalogue catalogue, Consumer<String> progress) {
+    /** @param backup the name of the failed backup for which old ones were last deleted */
+    record RoomMade(String backup) {}
+
+    /** Returns the hidden backups, newest first, without those that the present settings show again. */
+    List<BackupManifest> hidden() throws IOException {
+        List<BackupManifest> hidden = new ArrayList<>(catalogue.marks().keySet());
+        hidden.removeAll(PrunePlan.of(view(), context.settings().retention()).show());
+        return hidden;
+    }
+
+    /** Runs after each backup, and returns the problems. */
+    List<String> applyRetention() throws IOException, InterruptedException {
+        PrunePlan.View view = view();
+        return apply(PrunePlan.of(view, context.settings().retention()).bounded(view), view, false);
+    }
+
+    /** Runs {@code k3s backup prune}. Only a name of this cluster's backups or an explicit retention deletes at once. */
+    BackupOperations.Outcome prune(BackupRequest request) throws IOException, InterruptedException {
+        PrunePlan.View view = view();
+        PrunePlan plan = plan(request, view);
+        List<BackupManifest> hidden = List.copyOf(plan.hide().keySet());
+        List<BackupManifest> all = new ArrayList<>(hidden);
+        all.addAll(plan.delete().keySet());
+        boolean runs = !request.dryRun() && (request.name().isEmpty() || !all.isEmpty());
+        return new BackupOperations.Outcome(all, runs ? apply(plan, view, true) : List.of(), hidden);
+    }
+
+    private PrunePlan plan(BackupRequest request, PrunePlan.View view) {
+        var plan = new PrunePlan(new LinkedHashMap<>(), List.of(), new LinkedHashMap<>());
+        BackupHistory history = view.history();
+        Integer count = request.retention();
+        if (!request.name().isEmpty()) {
+            for (BackupManifest named : catalogue.named(request.name()).stream().toList()) {
+                if (history.all().contains(named)) {
+                    plan.delete().put(named, new Grounds.Command("k3s backup prune " + named.name()));
+                } else {
+                    plan.hide().put(named, Reason.OTHER_CLUSTER);
+                }
+            }
+        } else if (request.operation().equals("prune-other-writers")) {
+            history.rivals().forEach(rival -> plan.hide().put(rival, Reason.OTHER_WRITER));
+        } else if (count != null) {
+            BackupRetention.only(count)
+                    .expired(history.managed(view.now()), view.needed())
+                    .forEach(each -> plan.delete().put(each, new Grounds.Command("k3s backup prune --retention")));
+        } else {
+            return PrunePlan.of(view, context.settings().retention());
+        }
+        return plan;
+    }
+
+    /**
+     * After a full target has rejected volumes, deletes the fewest expired, and then weekly and monthly backups that make room for them.
+     * It does so once until they fit, because other files may take the space again.
+     */
+    void makeRoom() throws IOException, InterruptedException {
+        if (target().isS3() || target().isPeers()) {
+            return;
+        }
+        PrunePlan.View view = view();
+        BackupHistory history = view.history();
+        List<BackupManifest> failed = history.line().stream()
+                .takeWhile(each -> each.volumes().stream().anyMatch(volume -> volume.neededBytes() > 0))
+                .toList();
+        SharedRecord<RoomMade> record =
+                BackupRecords.of(context.server().store(), "room", target(), RoomMade.class, new RoomMade(""));
+        if (failed.isEmpty()
+                || failed.stream()
+                        .map(BackupManifest::name)
+                        .anyMatch(record.read().backup()::equals)) {
+            return;
+        }
+        BackupRetention retention = context.settings().retention();
+        List<BackupManifest> expired = history.expired(retention, view.needed(), view.now());
+        List<BackupManifest> candidates =
+                history.expired(BackupRetention.only(retention.count()), view.needed(), view.now()).reversed().stream()
+                        .filter(each -> !isHiddenByCommand(view.marks().get(each)))
+                        .sorted(Comparator.comparing(each -> !expired.contains(each)))
+                        .toList();
+        Map<BackupManifest, Grounds> selected = new LinkedHashMap<>();
+        new SpaceRecovery(catalogue)
+                .select(failed.getFirst(), candidates)
+                .forEach(each -> selected.put(each, new Grounds.DiskPressure()));
+        if (!selected.isEmpty()) {
+            record.update(_ -> new RoomMade(failed.getFirst().name()));
+        }
+        // Also without a backup to delete, this discards the rejected upload.
+        delete(selected, history, true).forEach(progress);
+    }
+
+    private static boolean isHiddenByCommand(@Nullable HiddenMark mark) {
+        return mark != null && mark.reason() != Reason.EXPIRED;
+    }
+
+    private List<String> apply(PrunePlan plan, PrunePlan.View view, boolean isThorough)
+            throws IOException, InterruptedException {
+        for (BackupManifest backup : plan.show()) {
+            catalogue.show(backup);
+        }
+        for (Map.Entry<BackupManifest, Reason> each : plan.hide().entrySet()) {
+            progress.accept("hiding " + each.getKey().name());
+            catalogue.hide(each.getKey(), each.getValue(), view.now());
+        }
+        return delete(plan.delete(), view.history(), isThorough);
+    }
+
+    private List<String> delete(Map<BackupManifest, Grounds> backups, BackupHistory history, boolean isThorough)
+            throws IOException, InterruptedException {
+        var pruner = new BackupPruner(
+                catalogue,
+                context.state(target()).read().damaged(),
+                history.isAlone(context.server().now()),
+                progress);
+        List<String> problems = pruner.delete(backups, context.server().clusterId(), isThorough);
+        context.state(target()).update(state -> state.withDamage(pruner.damaged()));
+        return problems;
+    }
+
+    private PrunePlan.View view() throws IOException {
+        return new PrunePlan.View(
+                catalogue.backups(),
+                catalogue.marks(),
+                context.history(catalogue),
+                context.restores().read().waiting().stream()
+                        .map(request -> request.source().backup())
+                        .toList(),
+                context.server().now());
+    }
+
+    private BackupTarget target() {
+        return catalogue.target().target();
+    }
+}
