@@ -20,6 +20,8 @@ record Chart(ObjectKey key, JsonNode object, JsonNode config, String failurePoli
     private static final String MANAGED_BY = "helmcharts.cattle.io/managed-by";
     private static final String MANAGER = "helm-controller";
     private static final String UNMANAGED = "helmcharts.helm.cattle.io/unmanaged";
+    /** Set after the first successful Job, because the release's own history can be lost. */
+    private static final String DEPLOYED = "kvorum.io/deployed";
 
     /** A Secret that supplies chart values. */
     record ValuesSecret(String name, List<String> keys, boolean isOptional) {}
@@ -100,6 +102,15 @@ record Chart(ObjectKey key, JsonNode object, JsonNode config, String failurePoli
         JsonNode annotations = metadata().path("annotations");
         return annotations.has(UNMANAGED)
                 || !annotations.path(MANAGED_BY).asString(MANAGER).equals(MANAGER);
+    }
+
+    boolean wasDeployed() {
+        return metadata().path("annotations").has(DEPLOYED);
+    }
+
+    /** A merge patch after which {@link #wasDeployed} is true. */
+    static String markDeployed() {
+        return "{\"metadata\":{\"annotations\":{\"%s\":\"true\"}}}".formatted(DEPLOYED);
     }
 
     boolean isDeleted() {

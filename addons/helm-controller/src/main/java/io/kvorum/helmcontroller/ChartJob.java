@@ -195,7 +195,7 @@ final class ChartJob {
                 isDefault ? "retry" : chart.failurePolicy(),
                 // uninstalling would delete the adopted objects
                 "REPEAT_FIRST_INSTALL",
-                Boolean.toString(isDefault && !chart.is("takeOwnership")),
+                Boolean.toString(isDefault && !chart.is("takeOwnership") && !chart.wasDeployed()),
                 "FORCE_CONFLICTS",
                 Boolean.toString(
                         chart.forceConflicts().isEmpty() && chart.serverSide().isEmpty())));

@@ -12,6 +12,7 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
+import io.kvorum.client.objects.HelmFailure;
 import io.kvorum.client.objects.TrustedPlacement;
 import io.kvorum.client.reconcile.ControlLoop;
 import io.kvorum.client.reconcile.Result;
@@ -23,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -148,9 +150,8 @@ public final class HelmChartController implements AutoCloseable {
     private Chart chart(HelmChart found) {
         ObjectKey key = ObjectKey.of(found);
         JsonNode object = Json.of(found);
-        // the informer's copy has no managed fields
-        JsonNode config = configs.find(key)
-                .flatMap(_ -> api.find(HelmChartConfig.class, key))
+        // The informer may be behind, and an upgrade without the values could delete the objects that they enable.
+        JsonNode config = api.findCurrent(HelmChartConfig.class, key)
                 .map(Json::of)
                 .orElseGet(Json::object);
         return new Chart(key, object, config.path("spec"), defaults.policy(object, config));
@@ -176,6 +177,10 @@ public final class HelmChartController implements AutoCloseable {
         String hash = ChartHash.of(chart, api);
         Optional<Job> job = api.find(Job.class, new ObjectKey(chart.key().namespace(), ChartJob.name(chart)));
         if (job.isPresent()) {
+            if (isTrue(job.get(), "Complete") && !chart.wasDeployed()) {
+                api.mergePatch(HelmChart.class, chart.key(), Chart.markDeployed());
+                return Result.again(Duration.ZERO);
+            }
             boolean isFailed = isTrue(job.get(), "Failed");
             if (isFinished(job.get())) {
                 placement.deleteUntrustedPods(job.get());
@@ -301,11 +306,7 @@ public final class HelmChartController implements AutoCloseable {
                 .put("type", "Failed")
                 .put("status", isFailed ? "True" : "False");
         if (isFailed) {
-            failed.put("reason", "Job failed")
-                    .put(
-                            "message",
-                            "Helm failed; see kubectl logs -n %s job/%s"
-                                    .formatted(chart.key().namespace(), ChartJob.name(chart)));
+            failed.put("reason", "Job failed").put("message", failure(chart));
         }
         chart.object()
                 .at("/status/conditions")
@@ -318,6 +319,15 @@ public final class HelmChartController implements AutoCloseable {
             patch.set("status", status);
             api.mergePatchStatus(HelmChart.class, chart.key(), patch.toString());
         }
+    }
+
+    private String failure(Chart chart) {
+        return api.client().pods().inNamespace(chart.key().namespace()).withLabel(ChartJob.CHART, chart.name()).list().getItems().stream()
+                .flatMap(pod -> HelmFailure.of(Json.of(pod)).stream())
+                .max(Comparator.comparing(HelmFailure::time))
+                .map(HelmFailure::text)
+                .orElse("Helm failed; see kubectl logs -n %s job/%s"
+                        .formatted(chart.key().namespace(), ChartJob.name(chart)));
     }
 
     @Override

@@ -443,6 +443,20 @@ class HelmChartControllerTest {
                         .getUid());
     }
 
+    /** Helm would not know it after the release's Secrets were deleted, or in another target namespace. */
+    @Test
+    void aChartThatWasDeployedIsNeverInstalledAgainFromTheStart() {
+        chart("chart: shop");
+        assertThat(environment(installation())).containsEntry("REPEAT_FIRST_INSTALL", "true");
+        end(INSTALL, "Complete");
+
+        chart("chart: shop, targetNamespace: other");
+
+        eventually(() -> assertThat(environment(job(INSTALL)))
+                .containsEntry("TARGET_NAMESPACE", "other")
+                .containsEntry("REPEAT_FIRST_INSTALL", "false"));
+    }
+
     @Test
     void aChartDoesNotBlockTheDeletionOfItsNamespace() {
         chart("chart: shop");

@@ -28,6 +28,24 @@ class HelmChartMonitorTest {
         assertThat(monitor.check()).isEmpty();
     }
 
+    @Test
+    void theProblemNamesHelmsErrorAndTheRemedyWithoutValues() throws Exception {
+        job("kube-system/helm-install-shop");
+        ObjectNode pod = objects.pod("kube-system/helm-install-shop-1", "", "a", null);
+        pod.withObject("/metadata/labels").put("helmcharts.helm.cattle.io/chart", "shop").put("job-name", "helm-install-shop");
+        pod.withArray("/status/containerStatuses").addObject().withObject("/lastState/terminated").put("exitCode", 1).put("message", """
+                Error: https://me:secret@charts.example/a?token=secret failed:
+                spec.selector: Invalid value: {"a":"secret"}: field is immutable
+                Remedy: revert the change
+                """);
+        monitor.check();
+        now = Duration.ofMinutes(3);
+
+        assertThat(monitor.check().getFirst().message())
+                .endsWith(" Error: https://charts.example/a failed: spec.selector: Invalid value: field is immutable."
+                        + " Remedy: revert the change.");
+    }
+
     private ObjectNode job(String key) {
         ObjectNode job = objects.workload("jobs", key, "", 1);
         job.withObject("/metadata/labels").put("helmcharts.helm.cattle.io/chart", "chart");

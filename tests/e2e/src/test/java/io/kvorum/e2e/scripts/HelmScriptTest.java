@@ -77,28 +77,71 @@ final class HelmScriptTest {
         assertThat(output.contains("helm uninstall")).isEqualTo(isUninstalled);
     }
 
+    /** The history lists revisions, of which the last has the given objects. */
     @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            true  | echo '[{"status":"deployed"},{"status":"failed"}]'   | false
-            true  | echo '[{"status":"superseded"},{"status":"failed"}]' | false
-            true  | exit 1                                               | false
-            true  | echo '[{"status":"failed"},{"status":"failed"}]'     | true
-            false | echo '[{"status":"failed"}]'                         | false
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | 1 failed                                | kind: Deployment                      | uninstall shop
+            true  | 1 pending-install                       | apiVersion: networking.k8s.io/v1      | uninstall shop
+            false | 1 failed                                | kind: Deployment                      | upgrade
+            true  | 1 failed                                | kind: "StatefulSet" # db              | upgrade
+            true  | 1 failed                                | kind: CustomResourceDefinition        | upgrade
+            true  | 1 failed                                | apiVersion: postgresql.cnpg.io/v1     | upgrade
+            true  | 1 failed                                | kind: List                            | upgrade
+            true  | 1 failed                                | {"kind": "PersistentVolumeClaim"}     | upgrade
+            true  | 1 deployed,2 failed                     | kind: Deployment                      | upgrade
+            true  | 11 failed,12 failed                     | kind: Deployment                      | upgrade
+            false | 1 pending-install                       | kind: Deployment                      | rollback shop 1
+            true  | 1 pending-install                       | kind: PersistentVolumeClaim           | rollback shop 1
+            true  | 1 uninstalled,2 pending-install         | kind: Deployment                      | rollback shop 2
+            true  | 1 uninstalling                          | kind: Deployment                      | rollback shop 1
+            true  | 1 deployed,2 failed,3 pending-upgrade   | kind: Deployment                      | rollback shop 1
+            true  | 1 deployed,2 pending-upgrade            | kind: PersistentVolumeClaim           | rollback shop 2
+            true  | 1 deployed,2 failed,3 pending-rollback  | kind: Deployment                      | rollback shop 3
             """)
-    void byDefaultOnlyAReleaseThatWasNeverDeployedIsUninstalled(String repeats, String history, boolean isUninstalled)
-            throws IOException {
+    void byDefaultOnlyAnUnfinishedFirstInstallationWithoutDataIsUninstalled(
+            String repeats, String revisions, String manifest, String firstChange) throws IOException {
+        String history = revisions.replaceAll("(\\d+) ([a-z-]+)", "{\"revision\":$1,\"status\":\"$2\"}");
         ImageScript script = script("""
                 case $1 in
                   pull) : >"$4/shop.tgz" ;;
-                  list) echo '[{"name":"shop","status":"failed"}]' ;;
-                  history) %s ;;
-                esac""".formatted(history));
+                  list) echo '[{"name":"shop","status":"%s"}]' ;;
+                  history) echo '[%s]' ;;
+                  get) case $* in *--revision*) ;; *) echo '%s' ;; esac ;;
+                  *) echo "change: $*" ;;
+                esac""".formatted(revisions.replaceFirst(".* ", ""), history, manifest));
 
         String output = script.run(chart().with("REPEAT_FIRST_INSTALL", repeats), "install")
                 .expectSuccess();
 
-        assertThat(output).contains("helm upgrade shop");
-        assertThat(output.contains("helm uninstall")).isEqualTo(isUninstalled);
+        assertThat(output.lines().filter(line -> line.startsWith("change: ")))
+                .satisfies(changes -> assertThat(changes.getFirst()).startsWith("change: " + firstChange))
+                .last()
+                .asString()
+                .startsWith("change: upgrade");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            retry | updates to statefulset spec for fields other than replicas are forbidden | --cascade=orphan
+            abort | spec.selector: field is immutable                                        | revert the change
+            retry | Apply failed with 1 conflict: conflict with "kubectl"                    | forceConflicts: true
+            retry | invalid ownership metadata                                               | takeOwnership: true
+            retry | nil pointer                                                              | correct the chart
+            """)
+    void theTerminationMessageHasHelmsErrorAndItsRemedy(String policy, String error, String remedy) throws IOException {
+        ImageScript script = script("""
+                case $1 in
+                  pull) : >"$4/shop.tgz" ;;
+                  list) echo '[{"name":"shop","status":"deployed"}]' ;;
+                  upgrade) printf 'a warning\\nError: %s\\n1\\n2\\n3\\n' >&2; exit 1 ;;
+                esac""".formatted(error));
+
+        assertThat(script.run(chart().with("FAILURE_POLICY", policy), "install").exitCode())
+                .isNotZero();
+
+        assertThat(Files.readString(directory.resolve("said")))
+                .startsWith("Error: " + error)
+                .containsSubsequence("\nRemedy: ", remedy);
     }
 
     @ParameterizedTest
