@@ -18,6 +18,11 @@ public final class Discovery {
             resources = List.copyOf(resources);
             failed = List.copyOf(failed);
         }
+
+        /** Returns true if the group may have further resources. */
+        public boolean hasFailed(String group) {
+            return failed.stream().anyMatch(each -> group.isEmpty() ? !each.contains("/") : each.startsWith(group + "/"));
+        }
     }
 
     private final KubernetesClient client;

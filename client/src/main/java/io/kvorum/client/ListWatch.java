@@ -53,6 +53,9 @@ public final class ListWatch implements AutoCloseable {
     /** After this many consecutive failures, the servers may have restarted from a backup that reuses resourceVersions. */
     private static final int OUTAGE_FAILURES = 3;
 
+    /** This many consecutive responses with status 404 take about 20 seconds. */
+    private static final int LASTING_NOT_FOUND = 8;
+
     /**
      * The collection and the form of its objects.
      *
@@ -83,6 +86,11 @@ public final class ListWatch implements AutoCloseable {
 
         /** Called with true before such a stale list is passed, and with false after the current list has ended. */
         default void staleness(boolean isStale) {}
+
+        /** Called when the server does not serve the collection. Returns false if the sink expects that, as for an optional kind. */
+        default boolean notFound() {
+            return false;
+        }
     }
 
     /** An object that the sink cannot process. The cause is stored data, so it counts as a failure of the environment. */
@@ -97,10 +105,13 @@ public final class ListWatch implements AutoCloseable {
     private record Page(byte[] json, Optional<String> digest) {}
 
     private final KubernetesClient client;
-    private final Source source;
     private final Sink sink;
     private final BackgroundTask task;
     private volatile @Nullable InputStream open;
+    /** The source of the next run. */
+    private volatile Source wanted;
+
+    private Source source;
 
     /** The version from which the watch resumes; null while the collection has to be listed. */
     private @Nullable String resourceVersion;
@@ -111,12 +122,15 @@ public final class ListWatch implements AutoCloseable {
     private int failures;
     /** The number of failed requests since the last successful one. */
     private int failedRequests;
+    /** The number of responses with status 404 since the last successful one. */
+    private int notFoundResponses;
     /** Set while the server's history may differ from the one that led to {@link #resourceVersion}. */
     private boolean mayHaveDiverged;
 
     public ListWatch(KubernetesClient client, Source source, Sink sink) {
         this.client = client;
         this.source = source;
+        this.wanted = source;
         this.sink = sink;
         this.task = BackgroundTask.named("list-watch")
                 .subject(source.path())
@@ -130,6 +144,13 @@ public final class ListWatch implements AutoCloseable {
         task.start();
     }
 
+    /** Continues with another version of the collection. The sink keeps its objects until the new list has ended. */
+    void moveTo(Source other) {
+        wanted = other;
+        abort(open);
+        task.wake();
+    }
+
     /** Does not wait for the task, so a sink may call it. */
     @Override
     public void close() {
@@ -140,6 +161,12 @@ public final class ListWatch implements AutoCloseable {
     /** Reports only problems of this collection. An outage of the API affects all watches at once, and other components report it. */
     private void run() throws StreamedGet.Rejected {
         long startedNanos = System.nanoTime();
+        if (!source.equals(wanted)) {
+            source = wanted;
+            resourceVersion = null;
+            knownVersion = "";
+            failures = 0;
+        }
         try {
             if (sink.needsCurrentList() && !listCurrent()) {
                 return;
@@ -153,11 +180,20 @@ public final class ListWatch implements AutoCloseable {
             if (e instanceof StreamedGet.Rejected rejected && (rejected.code() == 401 || rejected.code() == 403)) {
                 throw rejected;
             }
+            if (e instanceof StreamedGet.Rejected rejected && rejected.code() == 404) {
+                reportNotFound();
+            }
             boolean isOverloaded = e instanceof StreamedGet.Rejected rejected && rejected.code() == 429;
             mayHaveDiverged |= !isOverloaded && ++failedRequests >= OUTAGE_FAILURES;
             LOG.atDebug().addKeyValue("path", source.path()).setCause(e).log("list or watch failed");
         }
         failures = resourceVersion == null || System.nanoTime() - startedNanos < BRIEF.toNanos() ? failures + 1 : 0;
+    }
+
+    private void reportNotFound() {
+        if ((sink.notFound() || resourceVersion != null) && ++notFoundResponses == LASTING_NOT_FOUND) {
+            LOG.atWarn().addKeyValue("path", source.path()).log("a watched resource is not served, retrying");
+        }
     }
 
     /** Returns false if the server has no quorum. Its objects are then passed only if none are known. */
@@ -336,7 +372,11 @@ public final class ListWatch implements AutoCloseable {
                 client, source.path() + (source.path().contains("?") ? "&" : "?") + query, accept, acceptsStale);
         open = response.body();
         failedRequests = 0;
-        if (task.isClosed()) {
+        if (notFoundResponses >= LASTING_NOT_FOUND) {
+            LOG.atInfo().addKeyValue("path", source.path()).log("a watched resource is served again");
+        }
+        notFoundResponses = 0;
+        if (task.isClosed() || !source.equals(wanted)) {
             abort(response.body());
         }
         return response;

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -25,20 +26,32 @@ public final class MetadataWatch implements AutoCloseable {
 
         void gone(String uid);
 
+        /** Called before {@link #gone} if the server reported the deletion, and not for an object that a list lacks. */
+        default void deleted(ApiResource resource, ObjectMetadata object) {}
+
+        default void listStarted() {}
+
         /** Called after each complete list. */
         default void listed() {}
+
+        /** Called when the server does not serve the resource in the watched version. */
+        default void notServed() {}
     }
 
-    private final ApiResource resource;
     private final Listener listener;
     private final ListWatch watch;
-    private final CountDownLatch listed = new CountDownLatch(1);
+    private volatile CountDownLatch listed = new CountDownLatch(1);
+    private final Set<String> knownUids = ConcurrentHashMap.newKeySet();
+    private volatile ApiResource resource;
 
     public MetadataWatch(KubernetesClient client, ApiResource resource, Listener listener) {
         this.resource = resource;
         this.listener = listener;
-        this.watch =
-                new ListWatch(client, new ListWatch.Source(resource.path(), LIST_TYPES, WATCH_TYPES), new Changes());
+        this.watch = new ListWatch(client, source(resource), new Changes());
+    }
+
+    private static ListWatch.Source source(ApiResource resource) {
+        return new ListWatch.Source(resource.path(), LIST_TYPES, WATCH_TYPES);
     }
 
     public MetadataWatch start() {
@@ -46,7 +59,31 @@ public final class MetadataWatch implements AutoCloseable {
         return this;
     }
 
-    /** Returns true if the first list arrived within the wait. */
+    /**
+     * Continues in this version of the resource, and tells the listener of the objects that were deleted in between. One caller at a time.
+     *
+     * @return false if it watches that version already
+     */
+    public boolean follow(ApiResource version) {
+        boolean isMoved = !version.path().equals(resource.path());
+        resource = version;
+        if (isMoved) {
+            listed = new CountDownLatch(1);
+            watch.moveTo(source(version));
+        }
+        return isMoved;
+    }
+
+    public ApiResource resource() {
+        return resource;
+    }
+
+    /** Returns the UIDs of the objects that the listener knows as present. */
+    public Set<String> knownUids() {
+        return Set.copyOf(knownUids);
+    }
+
+    /** Returns true if the first list of the current version arrived within the wait. */
     public boolean awaitListed(Duration wait) throws InterruptedException {
         return listed.await(wait.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -58,12 +95,12 @@ public final class MetadataWatch implements AutoCloseable {
 
     /** Passes on what the watch reports. */
     private final class Changes implements ListWatch.Sink {
-        private final Set<String> knownUids = new HashSet<>();
         private Set<String> unlisted = new HashSet<>();
 
         @Override
         public void listStarted() {
             unlisted = new HashSet<>(knownUids);
+            listener.listStarted();
         }
 
         @Override
@@ -84,7 +121,15 @@ public final class MetadataWatch implements AutoCloseable {
 
         @Override
         public void deleted(byte[] json, int start) {
-            gone(MetadataReader.read(json, start).uid());
+            ObjectMetadata object = MetadataReader.read(json, start);
+            listener.deleted(resource, object);
+            gone(object.uid());
+        }
+
+        @Override
+        public boolean notFound() {
+            listener.notServed();
+            return true;
         }
 
         private void gone(String uid) {

@@ -51,7 +51,7 @@ public final class ObjectApi {
         return client;
     }
 
-    /** Reads from the API server, not from a cache. */
+    /** Reads from the API server, not from a cache. Before a deletion, use {@link #findCurrent(Class, ObjectKey)}. */
     public <T extends HasMetadata> Optional<T> find(Class<T> kind, ObjectKey key) {
         if (!isPathSegment(key.namespace()) || !isPathSegment(key.name())) {
             return Optional.empty();
@@ -287,7 +287,7 @@ public final class ObjectApi {
 
     /**
      * Lists only the metadata of the objects at a path. This needs no conversion, so it works for custom resources whose conversion
-     * webhook is gone.
+     * webhook is gone. Fails as {@link #findCurrent(ApiResource, ObjectKey)} does.
      */
     public List<ObjectMetadata> metadataAt(String path) {
         List<ObjectMetadata> items = new ArrayList<>();
@@ -311,12 +311,31 @@ public final class ObjectApi {
     }
 
     /**
-     * Reads an object; empty only if the server confirms that this object does not exist.
+     * Reads an object whose absence leads to a deletion. The result is empty only with an {@link AbsenceProof}.
      *
-     * @throws KubernetesClientException with code 404 if the resource is not served in this version
+     * @throws KubernetesClientException with code 404 if the resource is not served in this version, and 503 without a quorum
      */
-    public Optional<JsonNode> findServed(ApiResource resource, ObjectKey key) {
-        return RawRequest.getObject(client, resource.path(key), key.name()).map(Json::parse);
+    public Optional<JsonNode> findCurrent(ApiResource resource, ObjectKey key) {
+        return current(resource, key).map(Json::parse);
+    }
+
+    /** As {@link #findCurrent(ApiResource, ObjectKey)}, for a model class. */
+    public <T extends HasMetadata> Optional<T> findCurrent(Class<T> kind, ObjectKey key) {
+        return current(ApiResource.of(kind), key).map(text -> Json.read(text, kind));
+    }
+
+    private Optional<String> current(ApiResource resource, ObjectKey key) {
+        return !key.name().isEmpty() && isPathSegment(key.namespace()) && isPathSegment(key.name())
+                ? RawRequest.getCurrent(client, resource.path(key), key.name())
+                : Optional.empty();
+    }
+
+    /** Lists a namespace's objects, if a missing one leads to a deletion. Fails as {@link #findCurrent(ApiResource, ObjectKey)} does. */
+    public <T extends HasMetadata> List<T> listCurrent(Class<T> kind, String namespace) {
+        return RawRequest.getCurrent(client, ApiResource.of(kind).pathIn(namespace), "").stream()
+                .flatMap(list -> Json.parse(list).path("items").valueStream())
+                .map(item -> Json.read(item.toString(), kind))
+                .toList();
     }
 
     /**

@@ -43,26 +43,27 @@ final class RawRequest {
         return send(client, "GET", path, request(client));
     }
 
-    /** Reads an object. A 404 that does not name the object is a failure: the server may not know the path's resource or version. */
-    static Optional<String> getObject(KubernetesClient client, String path, String name) {
+    /**
+     * Reads the current object or list. The result is empty only with an {@link AbsenceProof}.
+     *
+     * @param name the object's name; empty for a list
+     */
+    static Optional<String> getCurrent(KubernetesClient client, String path, String name) {
         String what = "GET " + path;
         HttpResponse<String> response = send(client, what, request(client).uri(uri(client, path)), String.class);
+        requireCurrent(what, response);
         if (response.isSuccessful()) {
             return Optional.of(response.body());
         }
-        if (response.code() == 404 && isAbout(response.body(), name)) {
+        if (AbsenceProof.isAbout(name, response.code(), response.body())) {
             return Optional.empty();
         }
         throw rejected(what, response.code(), response.body());
     }
 
-    private static boolean isAbout(@Nullable String status, String name) {
-        try {
-            return status != null
-                    && Json.parse(status).at("/details/name").asString("").equals(name)
-                    && !name.isEmpty();
-        } catch (JacksonException e) {
-            return false;
+    private static void requireCurrent(String what, HttpResponse<?> response) {
+        if (!AbsenceProof.isCurrent(response.headers("Warning"))) {
+            throw rejected(what, 503, "the server has no quorum, and may have missed changes");
         }
     }
 
@@ -89,9 +90,10 @@ final class RawRequest {
                 request.header("Accept", MetadataWatch.LIST_TYPES).uri(uri(client, path)),
                 InputStream.class);
         try (InputStream body = response.body()) {
+            requireCurrent(what, response);
             if (response.isSuccessful()) {
                 MetadataReader.readList(body, items);
-            } else if (response.code() != 404) {
+            } else {
                 throw rejected(
                         what, response.code(), new String(body.readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8));
             }

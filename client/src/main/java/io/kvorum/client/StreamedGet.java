@@ -5,7 +5,6 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.kvorum.http.LocalCall;
-import io.kvorum.http.StaleReadWarning;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -52,16 +51,12 @@ public final class StreamedGet {
         return checked(path, response.code(), new Response(response.body(), response::headers), acceptsStale);
     }
 
-    private static boolean isCurrent(List<String> warnings) {
-        return warnings.stream().noneMatch(warning -> warning.contains(StaleReadWarning.PREFIX));
-    }
-
     private static Response checked(String path, int code, Response response, boolean acceptsStale) throws IOException {
         if (code != 200) {
             response.body().close();
             throw new Rejected(path, code);
         }
-        if (!acceptsStale && !isCurrent(response.headers().apply("Warning"))) {
+        if (!acceptsStale && !AbsenceProof.isCurrent(response.headers().apply("Warning"))) {
             response.body().close();
             throw new Stale(path);
         }

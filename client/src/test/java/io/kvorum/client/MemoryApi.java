@@ -58,6 +58,14 @@ public final class MemoryApi implements Endpoint {
     /** Empty for none. */
     private String forbidden = "";
 
+    private volatile Interceptor interceptor = _ -> false;
+
+    /** Sees a request before the server does. */
+    public interface Interceptor {
+        /** Returns true if it has responded. */
+        boolean handle(Exchange exchange) throws IOException;
+    }
+
     public MemoryApi(InstantSource clock) {
         this.clock = clock;
         MemoryApiKinds.all().forEach(resources::add);
@@ -68,9 +76,14 @@ public final class MemoryApi implements Endpoint {
         resources.add(resource);
     }
 
-    /** Stops serving a version of a resource. Its objects remain. */
+    /** Stops serving a version of a resource, and ends its watches. Its objects remain. */
     public synchronized void retire(ApiResource resource) {
         resources.remove(resource);
+        notifyAll();
+    }
+
+    public void intercept(Interceptor next) {
+        interceptor = next;
     }
 
     /** Method and path of each write so far. */
@@ -97,6 +110,9 @@ public final class MemoryApi implements Endpoint {
 
     @Override
     public void handle(Exchange exchange) throws IOException {
+        if (interceptor.handle(exchange)) {
+            return;
+        }
         try {
             if (exchange.method().equals("GET")) {
                 read(exchange);
@@ -170,10 +186,10 @@ public final class MemoryApi implements Endpoint {
             while (true) {
                 List<ObjectNode> events = new ArrayList<>();
                 synchronized (this) {
-                    while (open && revision <= seen) {
+                    while (open && revision <= seen && resources.contains(target.resource)) {
                         wait(1000);
                     }
-                    if (!open) {
+                    if (!open || (revision <= seen && !resources.contains(target.resource))) {
                         return;
                     }
                     for (Change change : changes.subList((int) Math.max(0, seen - 1), changes.size())) {

@@ -1,26 +1,33 @@
 package io.kvorum.controllers.garbagecollector;
 
+import io.kvorum.client.ObjectKey;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
-/**
- * A cache of the owners that the server most recently confirmed as deleted, which saves one request per dependent. UIDs are never
- * reused. Thread-safe.
- */
+/** A bounded set of the owners that the server most recently confirmed as deleted. UIDs are never reused. Thread-safe. */
 final class AbsentOwners {
     private static final int REMEMBERED = 500;
 
-    private record Owner(String path, String uid) {}
+    /** An owner in any version of its kind. */
+    record Owner(String group, String kind, ObjectKey key, String uid) {
+        Owner atClusterScope() {
+            return new Owner(group, kind, ObjectKey.ofCluster(key.name()), uid);
+        }
+    }
 
     private final SequencedSet<Owner> owners = new LinkedHashSet<>();
 
-    synchronized boolean contains(String path, String uid) {
-        return owners.contains(new Owner(path, uid));
+    synchronized boolean contains(Owner owner) {
+        return owners.contains(owner);
     }
 
-    synchronized void add(String path, String uid) {
-        if (owners.add(new Owner(path, uid)) && owners.size() > REMEMBERED) {
+    synchronized void add(Owner owner) {
+        if (owners.add(owner) && owners.size() > REMEMBERED) {
             owners.removeFirst();
         }
+    }
+
+    synchronized void clear() {
+        owners.clear();
     }
 }

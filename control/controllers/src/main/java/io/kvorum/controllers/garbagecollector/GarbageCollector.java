@@ -16,7 +16,6 @@ import io.kvorum.client.reconcile.WorkQueue;
 import io.kvorum.controllers.Controller;
 import io.kvorum.controllers.ControllerContext;
 import io.kvorum.controllers.ReconcileThrottle;
-import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.model.task.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,36 +41,26 @@ public final class GarbageCollector implements Controller {
     static final String ORPHAN = "orphan";
 
     private static final Logger LOG = LoggerFactory.getLogger(GarbageCollector.class);
-    private static final Duration REDISCOVER = Duration.ofSeconds(30);
-    /** Limits discovery, which thousands of objects whose owner's kind was removed would otherwise trigger repeatedly. */
-    private static final Duration BETWEEN_DISCOVERIES = Duration.ofSeconds(1);
-
-    private static final Duration RETRY = Duration.ofSeconds(2);
-    private static final Duration FIRST_LISTS = Duration.ofSeconds(30);
     private static final Duration SETTLE = Duration.ofMillis(300);
     private static final int WORKERS = 16;
 
     private final ControllerContext context;
-    private final Discovery discovery;
     private final OwnerGraph graph = new OwnerGraph();
+    /** The owners that a read did not find, which saves one request per dependent. */
     private final AbsentOwners absentOwners = new AbsentOwners();
+    /** The owners whose deletion a watch has reported. That is the only proof once their kind or version is no longer served. */
+    private final AbsentOwners deletedOwners = new AbsentOwners();
+    /** The UIDs of the owners in an orphaning deletion whose dependents are all in the graph. */
+    private final Set<String> readyToOrphan = ConcurrentHashMap.newKeySet();
+
     private final WorkQueue<String> queue = new WorkQueue<>(Backoff.CONTROLLER);
-    private final Map<String, MetadataWatch> watches = new ConcurrentHashMap<>();
     private final QueueWorkers<String> workers =
             new QueueWorkers<>("garbage-collector", WORKERS, queue, this::reconcile);
-    private final BackgroundTask discoveryTask = BackgroundTask.named("garbage-collector-discovery")
-            .every(REDISCOVER)
-            .backoff(RETRY, RETRY)
-            .expecting(KubernetesClientException.class)
-            .build(this::followResources);
-
-    private volatile Map<String, ApiResource> resourcesByKind = Map.of();
-    private boolean areWorkersStarted;
-    private long earliestDiscoveryNanos = System.nanoTime();
+    private final ResourceWatches watches;
 
     public GarbageCollector(ControllerContext context) {
         this.context = context;
-        this.discovery = new Discovery(context.api().client());
+        this.watches = new ResourceWatches(context.api().client(), new Follower());
     }
 
     @Override
@@ -82,79 +70,20 @@ public final class GarbageCollector implements Controller {
 
     @Override
     public void start() {
-        discoveryTask.start();
+        watches.afterDiscovery("workers", workers::start);
+        watches.start();
     }
 
     @Override
     public void cancel() {
-        discoveryTask.cancel();
+        watches.cancel();
         workers.cancel();
     }
 
     @Override
     public void close() {
         cancel();
-        closeWatches();
-    }
-
-    private void closeWatches() {
-        watches.values().forEach(MetadataWatch::close);
-    }
-
-    /** Watches all resources that are served now, and starts the workers once the graph is complete. */
-    private void followResources() throws InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(earliestDiscoveryNanos - System.nanoTime());
-        try {
-            discover();
-        } finally {
-            if (discoveryTask.isClosed()) {
-                closeWatches(); // the discovery may have started some after close()
-            }
-        }
-        earliestDiscoveryNanos = System.nanoTime() + BETWEEN_DISCOVERIES.toNanos();
-        if (!areWorkersStarted) {
-            awaitLists();
-            areWorkersStarted = true;
-            workers.start();
-        }
-    }
-
-    private void discover() {
-        Discovery.Found found = discovery.preferred();
-        Map<String, ApiResource> byKind = new LinkedHashMap<>();
-        Set<String> present = ConcurrentHashMap.newKeySet();
-        for (ApiResource resource : found.resources()) {
-            byKind.put(resource.group() + "/" + resource.kind(), resource);
-            if (isFollowed(resource)) {
-                present.add(resource.groupResource());
-                watches.computeIfAbsent(
-                        resource.groupResource(),
-                        name -> new MetadataWatch(context.api().client(), resource, new Follower()).start());
-            }
-        }
-        resourcesByKind = byKind;
-        if (found.failed().isEmpty()) {
-            watches.forEach((name, watch) -> {
-                if (!present.contains(name) && watches.remove(name, watch)) {
-                    watch.close();
-                }
-            });
-        }
-    }
-
-    /** Returns true if the resource is watched. Events are excluded because they are numerous and have no owners or dependents. */
-    private static boolean isFollowed(ApiResource resource) {
-        return resource.can("delete")
-                && resource.can("list")
-                && resource.can("watch")
-                && !resource.kind().equals("Event");
-    }
-
-    private void awaitLists() throws InterruptedException {
-        long deadline = System.nanoTime() + FIRST_LISTS.toNanos();
-        for (MetadataWatch watch : List.copyOf(watches.values())) {
-            watch.awaitListed(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
-        }
+        watches.close();
     }
 
     /** Updates the graph and enqueues the objects that a change may affect. */
@@ -183,7 +112,27 @@ public final class GarbageCollector implements Controller {
         }
 
         @Override
+        public void deleted(ApiResource resource, ObjectMetadata object) {
+            if (graph.dependentCount(object.uid()) > 0) {
+                deletedOwners.add(new AbsentOwners.Owner(resource.group(), resource.kind(), object.key(), object.uid()));
+            }
+        }
+
+        /** A list may follow a restore of the datastore, which brings deleted owners back. */
+        @Override
+        public void listStarted() {
+            absentOwners.clear();
+            deletedOwners.clear();
+        }
+
+        @Override
+        public void notServed() {
+            watches.rediscover();
+        }
+
+        @Override
         public void gone(String uid) {
+            readyToOrphan.remove(uid);
             Optional<OwnerGraph.Node> before = graph.remove(uid);
             graph.dependentsOf(uid)
                     .forEach(dependent -> queue.add(dependent.object().uid()));
@@ -198,7 +147,7 @@ public final class GarbageCollector implements Controller {
     }
 
     private Result reconcile(String uid) {
-        graph.find(uid).ifPresent(this::collect);
+        graph.find(uid).ifPresentOrElse(this::collect, () -> readyToOrphan.remove(uid));
         return Result.done();
     }
 
@@ -300,27 +249,45 @@ public final class GarbageCollector implements Controller {
             return Standing.WAITING;
         }
         String apiVersion = reference.path("apiVersion").asString();
-        int slash = apiVersion.indexOf('/');
-        String group = slash < 0 ? "" : apiVersion.substring(0, slash);
-        ApiResource resource =
-                resourcesByKind.get(group + "/" + reference.path("kind").asString());
-        if (resource == null || !isServedAs(resource, apiVersion)) {
-            discoveryTask.wake(); // the kind may have just been defined
-            throw new KindNotServed("%s %s names an owner of kind %s %s, which is not served"
-                    .formatted(
-                            dependent.resource().groupResource(),
-                            dependent.object().key(),
-                            apiVersion,
-                            reference.path("kind").asString()));
+        var owner = new AbsentOwners.Owner(
+                apiVersion.substring(0, Math.max(0, apiVersion.indexOf('/'))),
+                reference.path("kind").asString(),
+                new ObjectKey(dependent.object().key().namespace(), reference.path("name").asString()),
+                uid);
+        try {
+            return standingOnServer(owner, apiVersion);
+        } catch (KindNotServed e) {
+            if (deletedOwners.contains(owner) || deletedOwners.contains(owner.atClusterScope())) {
+                return Standing.ABSENT;
+            }
+            throw e;
         }
-        String namespace = resource.namespaced() ? dependent.object().key().namespace() : "";
-        if (resource.namespaced() && namespace.isEmpty()) {
-            return Standing
-                    .SOLID; // a cluster-scoped object cannot have a namespaced owner; an invalid reference must not
-            // cause a deletion
+    }
+
+    /** @param named the owner, with the namespace of its dependent */
+    private Standing standingOnServer(AbsentOwners.Owner named, String apiVersion) {
+        ApiResource resource = watches.find(named.group(), named.kind())
+                .filter(found -> isServedAs(found, apiVersion))
+                .orElseThrow(() -> notServed(named.kind(), apiVersion));
+        if (resource.namespaced() && named.key().namespace().isEmpty()) {
+            // A cluster-scoped object cannot have a namespaced owner, and an invalid reference must not cause a deletion.
+            return Standing.SOLID;
         }
-        var key = new ObjectKey(namespace, reference.path("name").asString());
-        return standingAt(resource, key, uid);
+        AbsentOwners.Owner owner = resource.namespaced() ? named : named.atClusterScope();
+        if (absentOwners.contains(owner)) {
+            return Standing.ABSENT;
+        }
+        Optional<JsonNode> live = read(resource, owner.key(), owner.uid());
+        if (live.isEmpty()) {
+            absentOwners.add(owner);
+            return Standing.ABSENT;
+        }
+        return isWaiting(live.get()) ? Standing.WAITING : Standing.SOLID;
+    }
+
+    private KindNotServed notServed(String kind, String apiVersion) {
+        watches.rediscover(); // the kind or version may have just been added or retired
+        return new KindNotServed("the kind %s is not served in version %s".formatted(kind, apiVersion));
     }
 
     /** Returns true if the resource is served in this API version. Discovery found only the preferred version of the kind. */
@@ -329,19 +296,6 @@ public final class GarbageCollector implements Controller {
                 || context.api().findAt((resource.group().isEmpty() ? "/api/" : "/apis/") + apiVersion).stream()
                         .flatMap(list -> list.path("resources").valueStream())
                         .anyMatch(each -> each.path("kind").asString("").equals(resource.kind()));
-    }
-
-    private Standing standingAt(ApiResource resource, ObjectKey key, String uid) {
-        String path = resource.path(key);
-        if (absentOwners.contains(path, uid)) {
-            return Standing.ABSENT;
-        }
-        Optional<JsonNode> owner = read(resource, key, uid);
-        if (owner.isEmpty()) {
-            absentOwners.add(path, uid);
-            return Standing.ABSENT;
-        }
-        return isWaiting(owner.get()) ? Standing.WAITING : Standing.SOLID;
     }
 
     private void reportInvalidNamespace(OwnerGraph.Node dependent, JsonNode reference) {
@@ -417,7 +371,16 @@ public final class GarbageCollector implements Controller {
         }
     }
 
+    /** A dependent that is missing from the graph would be deleted after its owner, so kinds that were just added are listed first. */
     private void orphanDependents(OwnerGraph.Node node) {
+        String uid = node.object().uid();
+        if (!readyToOrphan.contains(uid)) {
+            watches.afterDiscovery(uid, () -> {
+                readyToOrphan.add(uid);
+                queue.add(uid);
+            });
+            return;
+        }
         for (OwnerGraph.Node dependent : graph.dependentsOf(node.object().uid())) {
             read(dependent)
                     .ifPresent(live ->
@@ -457,35 +420,33 @@ public final class GarbageCollector implements Controller {
         metadata.put(
                 "resourceVersion", live.path("metadata").path("resourceVersion").asString());
         metadata.set(field, value);
-        context.api().mergePatchAt(current(node).path(node.object().key()), patch.toString());
+        if (!context.api().mergePatchAt(current(node).path(node.object().key()), patch.toString())
+                && read(node).isPresent()) {
+            throw notServed(node.resource().kind(), node.resource().apiVersion());
+        }
     }
 
-    /** Reads an object in the version of the last discovery, because its watch may use a version that is no longer served. */
+    /** Reads an object in the version that is watched now. Without a watch, its kind is gone, so no retry could read it. */
     private Optional<JsonNode> read(OwnerGraph.Node node) {
-        if (!watches.containsKey(node.resource().groupResource())) {
-            return Optional.empty(); // a complete discovery lacks the kind, so no retry could read the object
-        }
-        return read(current(node), node.object().key(), node.object().uid());
+        return watches.current(node.resource())
+                .flatMap(resource -> read(resource, node.object().key(), node.object().uid()));
     }
 
     private ApiResource current(OwnerGraph.Node node) {
-        return resourcesByKind.getOrDefault(
-                node.resource().group() + "/" + node.resource().kind(), node.resource());
+        return watches.current(node.resource()).orElse(node.resource());
     }
 
     /** Returns empty only if the object is known to be gone. If its version is not served, the caller fails and is retried. */
     private Optional<JsonNode> read(ApiResource resource, ObjectKey key, String uid) {
         try {
             return context.api()
-                    .findServed(resource, key)
+                    .findCurrent(resource, key)
                     .filter(live -> live.path("metadata").path("uid").asString().equals(uid));
         } catch (KubernetesClientException e) {
             if (e.getCode() != 404) {
                 throw e;
             }
-            discoveryTask.wake();
-            throw new KindNotServed(
-                    "%s is not served in version %s".formatted(resource.groupResource(), resource.apiVersion()));
+            throw notServed(resource.kind(), resource.apiVersion());
         }
     }
 }

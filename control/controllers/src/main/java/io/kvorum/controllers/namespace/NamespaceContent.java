@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 
 /** Deletes all objects in a namespace and reports what remains. One thread per namespace. */
 final class NamespaceContent {
-    /** The objects that remain: counts by resource and by finalizer, and the failures. */
-    record Left(Map<String, Integer> counts, Map<String, Integer> finalizers, List<String> failures) {
+    /** The objects that remain: counts by resource and by finalizer, the failures, and the resources that returned 404. */
+    record Left(Map<String, Integer> counts, Map<String, Integer> finalizers, List<String> failures, List<ApiResource> notFound) {
         boolean isEmpty() {
             return counts.isEmpty() && failures.isEmpty();
         }
@@ -41,7 +41,7 @@ final class NamespaceContent {
     }
 
     Left delete(String namespace, List<ApiResource> resources) {
-        Left left = new Left(new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
+        Left left = new Left(new TreeMap<>(), new TreeMap<>(), new ArrayList<>(), new ArrayList<>());
         resources.forEach(resource -> delete(namespace, resource, left));
         return left;
     }
@@ -63,7 +63,9 @@ final class NamespaceContent {
                 }
             }
         } catch (KubernetesClientException e) {
-            if (e.getCode() != 404 && e.getCode() != 405) {
+            if (e.getCode() == 404) {
+                left.notFound.add(resource);
+            } else if (e.getCode() != 405) {
                 left.failures.add(resource.groupResource() + ": " + ApiErrors.message(e));
             }
         }

@@ -78,6 +78,10 @@ public final class NamespaceController extends KeyedController {
                     > 0;
             return Result.again(isOld ? LATER : SOON);
         }
+        // A version may have been retired since the discovery. As upstream does, skip a resource that is still listed.
+        if (!left.notFound().isEmpty() && !discovery.preferred().resources().containsAll(left.notFound())) {
+            return Result.again(SOON);
+        }
         finish(namespace);
         return Result.done();
     }

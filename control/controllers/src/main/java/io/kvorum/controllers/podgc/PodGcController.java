@@ -131,7 +131,7 @@ public final class PodGcController extends KeyedController {
         Set<String> gone = missing.stream()
                 .filter(name -> now - missingSinceNanos.computeIfAbsent(name, fresh -> now) >= QUARANTINE.toNanos())
                 .filter(name -> context.api()
-                        .find(Node.class, ObjectKey.ofCluster(name))
+                        .findCurrent(Node.class, ObjectKey.ofCluster(name))
                         .isEmpty())
                 .collect(Collectors.toSet());
         gone.stream()

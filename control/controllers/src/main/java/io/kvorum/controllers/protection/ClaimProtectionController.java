@@ -51,12 +51,7 @@ public final class ClaimProtectionController extends KeyedController {
 
     /** Reads from the API server, because the informer may be stale and deleting a claim is irreversible. */
     private Collection<Pod> live(ObjectKey claim) {
-        return context.api()
-                .client()
-                .pods()
-                .inNamespace(claim.namespace())
-                .list()
-                .getItems();
+        return context.api().listCurrent(Pod.class, claim.namespace());
     }
 
     /**

@@ -59,7 +59,7 @@ public final class VolumeProtectionController extends KeyedController {
     private boolean isBound(PersistentVolume volume) {
         ObjectReference holder = volume.getSpec().getClaimRef();
         boolean isHeld = VolumeMatch.claimKey(volume)
-                .flatMap(key -> context.api().find(PersistentVolumeClaim.class, key))
+                .flatMap(key -> context.api().findCurrent(PersistentVolumeClaim.class, key))
                 .filter(claim -> holder.getUid() == null
                         || holder.getUid().equals(claim.getMetadata().getUid()))
                 .isPresent();

@@ -1,6 +1,5 @@
 package io.kvorum.controllers.resourceclaim;
 
-import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
@@ -103,11 +102,15 @@ public final class ClaimReservations extends KeyedController {
                 && (consumer.getApiGroup() == null || consumer.getApiGroup().isEmpty());
         ObjectKey key = new ObjectKey(claim.getMetadata().getNamespace(), consumer.getName());
         return !isPod
-                || pods.find(key)
-                        .filter(pod -> isSame(pod, consumer.getUid()))
-                        .or(() -> context.api().find(Pod.class, key).filter(pod -> isSame(pod, consumer.getUid())))
-                        .filter(pod -> !isDone(pod))
-                        .isPresent();
+                || needsDevices(key, consumer.getUid());
+    }
+
+    private boolean needsDevices(ObjectKey key, String uid) {
+        return pods.find(key)
+                .filter(pod -> isSame(pod, uid))
+                .or(() -> context.api().findCurrent(Pod.class, key).filter(pod -> isSame(pod, uid)))
+                .filter(pod -> !isDone(pod))
+                .isPresent();
     }
 
     private static boolean isSame(Pod pod, String uid) {
@@ -141,12 +144,12 @@ public final class ClaimReservations extends KeyedController {
 
     /** Returns true if the claim was generated for a pod that no longer needs it. The garbage collector handles those of deleted pods. */
     private boolean isLeftOver(ResourceClaim claim) {
-        Optional<OwnerReference> owner =
-                Owners.controllerOf(claim).filter(each -> each.getKind().equals("Pod"));
-        return owner.isPresent()
-                && pods.find(new ObjectKey(
-                                claim.getMetadata().getNamespace(), owner.get().getName()))
-                        .filter(pod -> !isSame(pod, owner.get().getUid()) || isDone(pod))
-                        .isPresent();
+        return Owners.controllerOf(claim)
+                .filter(owner -> owner.getKind().equals("Pod"))
+                .filter(owner -> {
+                    var key = new ObjectKey(claim.getMetadata().getNamespace(), owner.getName());
+                    return pods.find(key).isPresent() && !needsDevices(key, owner.getUid());
+                })
+                .isPresent();
     }
 }

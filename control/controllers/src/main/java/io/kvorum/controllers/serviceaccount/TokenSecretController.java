@@ -127,7 +127,7 @@ public final class TokenSecretController extends KeyedController {
         Secret secret = found.get();
         String uid = accountUid(secret);
         Optional<ServiceAccount> live = context.api()
-                .find(ServiceAccount.class, account.get())
+                .findCurrent(ServiceAccount.class, account.get())
                 .filter(present ->
                         uid.isEmpty() || uid.equals(present.getMetadata().getUid()));
         if (live.isPresent()) {

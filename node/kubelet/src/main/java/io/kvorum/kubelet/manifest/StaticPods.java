@@ -106,7 +106,8 @@ public final class StaticPods implements PodStatusSink {
         try {
             BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
             if (attributes.isRegularFile()) {
-                parse(path).ifPresent(pod -> found.put(path, pod));
+                // A file that is being rewritten is often invalid for a moment.
+                parse(path).or(() -> Optional.ofNullable(manifests.get(path))).ifPresent(pod -> found.put(path, pod));
             }
             return !attributes.isDirectory() || !paths.contains(path) || readDirectory(path, found);
         } catch (NoSuchFileException removed) {

@@ -60,6 +60,22 @@ class StaticPodsTest {
         assertThat(running).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "apiVersion: v1\nkind: Pod\n", "\0\0\0"})
+    void aPodRunsWhileItsManifestIsIncomplete(String text, @TempDir Path directory) throws IOException {
+        var pods = staticPods(directory);
+        Path manifest = Files.writeString(
+                directory.resolve("web.yaml"),
+                "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: web, image: web}]}\n");
+        pods.scan();
+        List<Pod> before = List.copyOf(running);
+
+        Files.writeString(manifest, text);
+        pods.scan();
+
+        assertThat(running).hasSize(1).isEqualTo(before);
+    }
+
     @Test
     void onlyAnIoErrorMakesAScanIncomplete(@TempDir Path directory) throws IOException {
         var pods = staticPods(directory);
