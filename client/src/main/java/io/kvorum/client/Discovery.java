@@ -21,7 +21,8 @@ public final class Discovery {
 
         /** Returns true if the group may have further resources. */
         public boolean hasFailed(String group) {
-            return failed.stream().anyMatch(each -> group.isEmpty() ? !each.contains("/") : each.startsWith(group + "/"));
+            return failed.stream()
+                    .anyMatch(each -> group.isEmpty() ? !each.contains("/") : each.startsWith(group + "/"));
         }
     }
 

@@ -151,9 +151,8 @@ public final class HelmChartController implements AutoCloseable {
         ObjectKey key = ObjectKey.of(found);
         JsonNode object = Json.of(found);
         // The informer may be behind, and an upgrade without the values could delete the objects that they enable.
-        JsonNode config = api.findCurrent(HelmChartConfig.class, key)
-                .map(Json::of)
-                .orElseGet(Json::object);
+        JsonNode config =
+                api.findCurrent(HelmChartConfig.class, key).map(Json::of).orElseGet(Json::object);
         return new Chart(key, object, config.path("spec"), defaults.policy(object, config));
     }
 
@@ -322,7 +321,14 @@ public final class HelmChartController implements AutoCloseable {
     }
 
     private String failure(Chart chart) {
-        return api.client().pods().inNamespace(chart.key().namespace()).withLabel(ChartJob.CHART, chart.name()).list().getItems().stream()
+        return api
+                .client()
+                .pods()
+                .inNamespace(chart.key().namespace())
+                .withLabel(ChartJob.CHART, chart.name())
+                .list()
+                .getItems()
+                .stream()
                 .flatMap(pod -> HelmFailure.of(Json.of(pod)).stream())
                 .max(Comparator.comparing(HelmFailure::time))
                 .map(HelmFailure::text)

@@ -25,7 +25,9 @@ public record HelmFailure(String job, String time, String text) {
                         && !end.path("message").asString("").isBlank())
                 .findFirst()
                 .map(end -> new HelmFailure(
-                        job, end.path("finishedAt").asString(""), line(end.path("message").asString(""))));
+                        job,
+                        end.path("finishedAt").asString(""),
+                        line(end.path("message").asString(""))));
     }
 
     private static String line(String message) {
@@ -33,7 +35,8 @@ public record HelmFailure(String job, String time, String text) {
         String error = (remedy < 0 ? message : message.substring(0, remedy))
                 .replaceAll("://[^/\\s]*@", "://")
                 .replaceAll("(://[^?\\s]*+)\\?[^\\s\"]*", "$1")
-                .replaceAll("(Invalid|Unsupported) value: (\"(?:[^\"\\\\]++|\\\\.)*+\"|[\\w.\\[\\]]*\\{.*})", "$1 value");
+                .replaceAll(
+                        "(Invalid|Unsupported) value: (\"(?:[^\"\\\\]++|\\\\.)*+\"|[\\w.\\[\\]]*\\{.*})", "$1 value");
         return shortened(error, MAX_ERROR_LENGTH)
                 + (remedy < 0 ? "" : " " + shortened(message.substring(remedy), MAX_REMEDY_LENGTH));
     }

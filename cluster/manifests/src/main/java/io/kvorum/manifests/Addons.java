@@ -14,6 +14,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Applies the files in a server's {@code manifests} directory to the cluster. */
@@ -45,7 +46,11 @@ public final class Addons implements ServerComponent {
                 files,
                 new K3sCrdInstaller(cluster, definitions),
                 new AddonObjects(cluster),
-                new ManifestApplier(cluster, new DirectoryObjects(files, cluster, clock), new AddonEvents(events)),
+                new ManifestApplier(
+                        cluster,
+                        new DirectoryObjects(files, cluster, clock),
+                        new AddonEvents(events),
+                        System::nanoTime),
                 LOOK,
                 clock);
     }
@@ -64,11 +69,13 @@ public final class Addons implements ServerComponent {
     public List<NodeProblem> problems() {
         List<Path> files = manifests.failedFiles();
         String others = files.size() > 1 ? " and %d more".formatted(files.size() - 1) : "";
-        return files.stream()
+        Stream<NodeProblem> failed = files.stream()
                 .limit(1)
                 .map(file -> new NodeProblem(
-                        ProblemKind.MANIFEST_FAILED, "the manifest %s%s cannot be applied".formatted(file, others)))
-                .toList();
+                        ProblemKind.MANIFEST_FAILED, "the manifest %s%s cannot be applied".formatted(file, others)));
+        Stream<NodeProblem> waiting =
+                manifests.waits().stream().limit(1).map(text -> new NodeProblem(ProblemKind.MANIFEST_INCOMPLETE, text));
+        return Stream.concat(failed, waiting).toList();
     }
 
     @Override
@@ -109,6 +116,11 @@ public final class Addons implements ServerComponent {
         @Override
         public void failed(Addon addon, String message) {
             events.record(reference(addon), EventRecorder.WARNING, "ApplyManifestFailed", message);
+        }
+
+        @Override
+        public void waits(Addon addon, String message) {
+            events.record(reference(addon), EventRecorder.WARNING, "ManifestIncomplete", message);
         }
 
         private static ObjectReference reference(Addon addon) {

@@ -1,8 +1,14 @@
 package io.kvorum.manifests;
 
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Resolves the API paths of objects through discovery. Stateless. */
@@ -47,6 +53,41 @@ record ApiPaths(ManifestApi cluster) {
                         base,
                         each.path("name").asString(""),
                         each.path("namespaced").asBoolean(false)));
+    }
+
+    /** Finds the kind in this version or, if that is no longer or not yet served, in another version of its group. */
+    Optional<Resource> findInGroup(String version, String kind) throws IOException {
+        Optional<Resource> found = find(version, kind);
+        int slash = version.indexOf('/');
+        if (found.isPresent() || slash < 1) {
+            return found;
+        }
+        Optional<ObjectNode> group = cluster.find("/apis/" + version.substring(0, slash));
+        for (JsonNode other : group.map(each -> each.path("versions")).orElse(MissingNode.getInstance())) {
+            found = find(other.path("groupVersion").asString(""), kind);
+            if (found.isPresent()) {
+                break;
+            }
+        }
+        return found;
+    }
+
+    /** Returns the {@link Resource#identity} of each object whose kind is served in any version. */
+    Set<String> identities(List<ObjectNode> objects) throws IOException {
+        Map<String, Optional<Resource>> resources = new HashMap<>();
+        Set<String> identities = new HashSet<>();
+        for (ObjectNode object : objects) {
+            String kind = ObjectSet.kind(object);
+            if (!resources.containsKey(kind)) {
+                resources.put(
+                        kind,
+                        findInGroup(
+                                object.path("apiVersion").asString(""),
+                                object.path("kind").asString("")));
+            }
+            resources.getOrDefault(kind, Optional.empty()).ifPresent(found -> identities.add(found.identity(object)));
+        }
+        return identities;
     }
 
     Resource of(ObjectNode object) throws IOException {

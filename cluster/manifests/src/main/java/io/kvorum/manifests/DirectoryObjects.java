@@ -23,18 +23,21 @@ record DirectoryObjects(ManifestDirectory directory, ManifestApi cluster, Instan
         var paths = new ApiPaths(cluster);
         Set<String> identities = new HashSet<>();
         for (Path path : directory.files()) {
-            Optional<ManifestFile> file = directory.read(path, clock.instant());
+            Optional<ManifestFile> file = read(path);
             if (file.isEmpty()) {
                 return Optional.empty();
             }
-            for (ObjectNode object : objects(file.get())) {
-                paths.find(
-                                object.path("apiVersion").asString(""),
-                                object.path("kind").asString(""))
-                        .ifPresent(resource -> identities.add(resource.identity(object)));
-            }
+            identities.addAll(paths.identities(objects(file.get())));
         }
         return Optional.of(identities);
+    }
+
+    private Optional<ManifestFile> read(Path path) throws IOException {
+        try {
+            return directory.read(path, clock.instant());
+        } catch (IOException e) {
+            throw unreadable(path, e);
+        }
     }
 
     /** Returns true if the document is a Kubernetes manifest, and false for other YAML, such as chart values or Kustomize files. */
@@ -50,10 +53,14 @@ record DirectoryObjects(ManifestDirectory directory, ManifestApi cluster, Instan
                     ? ManifestObjects.of(documents)
                     : List.of();
         } catch (RuntimeException e) {
-            throw new IOException(
-                    "removed objects are not pruned yet: they may have moved to %s, which cannot be read: %s"
-                            .formatted(file.path(), e.getMessage()),
-                    e);
+            throw unreadable(file.path(), e);
         }
+    }
+
+    private static IOException unreadable(Path file, Exception cause) {
+        return new IOException(
+                "removed objects are not pruned yet: they may have moved to %s, which cannot be read: %s"
+                        .formatted(file, cause.getMessage()),
+                cause);
     }
 }

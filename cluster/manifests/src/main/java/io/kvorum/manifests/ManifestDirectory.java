@@ -112,7 +112,7 @@ final class ManifestDirectory {
     /**
      * @return empty if the file seems to be still being written, because applying an incomplete file would prune the objects that are
      *     still missing from it
-     * @throws IOException if the file is unreadable or too large
+     * @throws IOException if the file is unreadable or too large, or a writer has paused and still has it open
      */
     Optional<ManifestFile> read(Path path, Instant now) throws IOException {
         Instant changed = changed(path);
@@ -122,6 +122,9 @@ final class ManifestDirectory {
         Duration age = Duration.between(changed, now);
         if (!age.isNegative() && age.compareTo(settled) < 0) {
             return Optional.empty();
+        }
+        if (OpenFiles.hasWriter(path)) {
+            throw new IOException("a process still has it open for writing; complete or stop the copy");
         }
         try {
             String text = Files.readString(path);

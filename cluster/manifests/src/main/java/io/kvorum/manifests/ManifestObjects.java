@@ -20,9 +20,19 @@ public final class ManifestObjects {
 
     /** @throws IllegalArgumentException if a document is not an object */
     static List<ObjectNode> of(List<JsonNode> documents) {
+        return sorted(inFileOrder(documents));
+    }
+
+    static List<ObjectNode> sorted(List<ObjectNode> objects) {
+        return objects.stream()
+                .sorted(Comparator.comparingInt(ManifestObjects::order))
+                .toList();
+    }
+
+    /** @throws IllegalArgumentException if a document is not an object */
+    static List<ObjectNode> inFileOrder(List<JsonNode> documents) {
         List<ObjectNode> objects = new ArrayList<>();
         documents.forEach(document -> take(document, objects));
-        objects.sort(Comparator.comparingInt(ManifestObjects::order));
         return objects;
     }
 

@@ -39,6 +39,7 @@ final class Manifests implements AutoCloseable {
     private final Map<Path, String> settled = new HashMap<>();
 
     private volatile List<Path> failedFiles = List.of();
+    private volatile List<String> waits = List.of();
 
     private boolean isDisabledGone;
     /** The number of consecutive runs that left work for a retry. */
@@ -76,6 +77,11 @@ final class Manifests implements AutoCloseable {
         return failedFiles;
     }
 
+    /** Describes the files that may be incomplete, and whose changes wait for that reason. Thread-safe. */
+    List<String> waits() {
+        return waits;
+    }
+
     /** @return false if a retry is needed */
     private boolean reconcileAll() throws IOException {
         directory.make();
@@ -94,6 +100,9 @@ final class Manifests implements AutoCloseable {
         }
         settled.keySet().retainAll(files);
         failedFiles = incomplete.stream().filter(application::hasFailed).toList();
+        waits = files.stream()
+                .flatMap(file -> application.waitOf(file).stream())
+                .toList();
         return isAllDone && incomplete.isEmpty();
     }
 
@@ -112,7 +121,7 @@ final class Manifests implements AutoCloseable {
         return isDisabledGone;
     }
 
-    private boolean reconcile(Path path, String name, Map<String, Addon> known) {
+    private boolean reconcile(Path path, String name, Map<String, Addon> known) throws IOException {
         @Nullable Addon addon = known.get(name);
         @Nullable ManifestFile file;
         try {
@@ -128,8 +137,15 @@ final class Manifests implements AutoCloseable {
             if (!settled.containsKey(path)) {
                 LOG.atInfo().addKeyValue("file", path).log("skipping a K3s manifest for a built-in component");
             }
-        } else if (isToBeApplied(file, addon) && !application.apply(file, name, addon)) {
-            return false;
+        } else if (addon == null || isToBeApplied(file, addon)) {
+            if (!application.apply(file, name, addon)) {
+                return false;
+            }
+        } else {
+            application.endWait(path);
+            if (!file.checksum().equals(settled.get(path)) && addon.lacksOutlineOf(file)) {
+                application.describe(file, addon);
+            }
         }
         settled.put(path, file.checksum());
         return true;
@@ -139,12 +155,9 @@ final class Manifests implements AutoCloseable {
      * Returns true if this server should apply the file. Servers get a new version of a file one at a time, and the other servers must
      * not apply their older copies in the meantime or at startup.
      */
-    private boolean isToBeApplied(ManifestFile file, @Nullable Addon addon) {
-        if (addon == null) {
-            return true;
-        }
+    private boolean isToBeApplied(ManifestFile file, Addon addon) {
         if (addon.checksum().equals(file.checksum())) {
-            return false;
+            return addon.waited() != null;
         }
         @Nullable String before = settled.get(file.path());
         @Nullable Instant applied = addon.fileChanged();

@@ -36,6 +36,9 @@ record ObjectSet(String owner, ManifestApi cluster) {
             "managedFields",
             "selfLink");
 
+    /** @param title its kind and name */
+    record Member(String path, String title, boolean holdsData) {}
+
     /**
      * Applies the object as part of this file.
      *
@@ -81,33 +84,42 @@ record ObjectSet(String owner, ManifestApi cluster) {
      *
      * @param kinds such as {@code apps/v1, Kind=Deployment}; kinds that no longer exist are skipped
      * @param kept identities, see {@link ApiPaths.Resource#identity}
-     * @return their paths by identity
+     * @return the objects by identity
      */
-    Map<String, String> others(Collection<String> kinds, Set<String> kept) throws IOException {
-        Map<String, String> others = new TreeMap<>();
+    Map<String, Member> others(Collection<String> kinds, Set<String> kept) throws IOException {
+        Map<String, Member> others = new TreeMap<>();
         ApiPaths paths = new ApiPaths(cluster);
-        for (String kind : kinds) {
-            String[] parts = kind.split(", Kind=", 2);
+        for (String recorded : kinds) {
+            String[] parts = recorded.replaceFirst("^/", "").split(", Kind=", 2);
             Optional<ApiPaths.Resource> resource =
-                    parts.length < 2 ? Optional.empty() : paths.find(parts[0].replaceFirst("^/", ""), parts[1]);
-            if (resource.isPresent()) {
-                addOthers(resource.get(), kept, others);
+                    parts.length < 2 ? Optional.empty() : paths.findInGroup(parts[0], parts[1]);
+            if (resource.isEmpty()) {
+                continue;
+            }
+            for (JsonNode item : list(resource.get())) {
+                others.put(
+                        resource.get().identity(item),
+                        new Member(
+                                resource.get().path(item),
+                                title(parts[1], item),
+                                GracePeriods.holdsData(parts[0], parts[1])));
             }
         }
+        others.keySet().removeAll(kept);
         return others;
     }
 
-    private void addOthers(ApiPaths.Resource resource, Set<String> kept, Map<String, String> into) throws IOException {
-        Optional<ObjectNode> list =
-                cluster.find(resource.collection() + "?labelSelector=" + PREFIX + "hash%3D" + hash());
-        if (list.isEmpty()) {
-            return;
-        }
-        for (JsonNode item : list.get().path("items")) {
-            if (isOwned(item) && !kept.contains(resource.identity(item))) {
-                into.put(resource.identity(item), resource.path(item));
-            }
-        }
+    private List<JsonNode> list(ApiPaths.Resource resource) throws IOException {
+        return cluster.find(resource.collection() + "?labelSelector=" + PREFIX + "hash%3D" + hash())
+                .orElseThrow(() -> new IOException("%s is no longer served".formatted(resource.collection())))
+                .path("items")
+                .valueStream()
+                .filter(item -> isOwned(item) && !item.path("metadata").has("deletionTimestamp"))
+                .toList();
+    }
+
+    static String title(String kind, JsonNode object) {
+        return kind + " " + object.at("/metadata/name").asString("");
     }
 
     /**

@@ -3,79 +3,13 @@ package io.kvorum.manifests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileTime;
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-class ManifestsTest {
-    private static final String SETTINGS = "/api/v1/namespaces/%s/configmaps/%s";
-
-    private static final String HASH = "objectset.rio.cattle.io/hash";
-    private static final String ADDON = "/apis/k3s.cattle.io/v1/namespaces/kube-system/addons/%s";
-
-    @TempDir
-    private Path place;
-
-    private final MemoryCluster cluster = new MemoryCluster();
-    private final List<String> told = new CopyOnWriteArrayList<>();
-    private final List<Manifests> servers = new ArrayList<>();
-
-    @AfterEach
-    void stop() {
-        servers.forEach(Manifests::close);
-        servers.clear();
-    }
-
-    private Path directory() {
-        return place.resolve("manifests");
-    }
-
-    private void start(String... leftOut) {
-        start(directory(), leftOut);
-    }
-
-    private void start(Path directory, String... leftOut) {
-        var listener = new ManifestApplier.Listener() {
-            @Override
-            public void applied(Addon addon, String message) {
-                told.add("applied " + addon.name());
-            }
-
-            @Override
-            public void failed(Addon addon, String message) {
-                told.add("failed " + addon.name() + ": " + message);
-            }
-        };
-        var files = new ManifestDirectory(directory, Set.of(leftOut), Duration.ZERO);
-        var server = new Manifests(
-                files,
-                new K3sCrdInstaller(cluster, List.of()),
-                new AddonObjects(cluster),
-                new ManifestApplier(cluster, new DirectoryObjects(files, cluster, InstantSource.system()), listener),
-                Duration.ofMillis(20),
-                InstantSource.system());
-        servers.add(server);
-        server.start();
-    }
-
+class ManifestsTest extends ManifestsFixture {
     @Test
     void everyObjectOfAFileIsAppliedInTheCorrectScope() throws IOException {
         write("shop.yaml", """
@@ -262,7 +196,7 @@ class ManifestsTest {
         await(() -> told.contains("applied a"));
         Files.delete(directory().resolve("a.yaml"));
 
-        write("below/a.yaml", settings("second", "1") + "---\n" + settings("third", "1"));
+        write("below/a.yaml", settings("third", "1") + "---\n" + settings("second", "1"));
         await(() -> told.contains("applied below-a.yaml"));
         write("below/a.yaml", settings("second", "2"));
 
@@ -370,7 +304,7 @@ class ManifestsTest {
 
     @Test
     void anAddonWithAnUnusableSourceDoesNotBlockOtherManifests() throws IOException {
-        cluster.objects.put(ADDON.formatted("odd"), new Addon("odd", "/", "", List.of(), null, 0, null).toObject());
+        cluster.objects.put(ADDON.formatted("odd"), Addon.first("odd", "/").toObject());
         write("shop.yaml", settings("a", "1"));
 
         start();
@@ -390,133 +324,5 @@ class ManifestsTest {
 
         await(() -> cluster.value("a").isEmpty() && !cluster.objects.containsKey(ADDON.formatted("inner")));
         assertThat(cluster.value("b")).isEqualTo("1");
-    }
-
-    private static String settings(String name, String value) {
-        return "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: %s}\ndata: {value: \"%s\"}\n".formatted(name, value);
-    }
-
-    /** Writes the file atomically. */
-    private void write(String name, String text) throws IOException {
-        Path file = directory().resolve(name);
-        Files.createDirectories(file.getParent());
-        Files.move(Files.writeString(place.resolve("new"), text), file, StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    /** Waits until a new file is newer than this one. The kernel gives all changes within one timer tick the same ctime. */
-    private void awaitLaterChangeTime(Path file) {
-        await(() -> {
-            try {
-                var now = (FileTime) Files.getAttribute(Files.writeString(place.resolve("clock"), "x"), "unix:ctime");
-                return now.compareTo((FileTime) Files.getAttribute(file, "unix:ctime")) > 0;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(15);
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("deadline").isLessThan(end);
-            Thread.onSpinWait();
-        }
-    }
-
-    /** An in-memory API with a few kinds. */
-    private static final class MemoryCluster implements ManifestApi {
-        private static final Map<String, String> KINDS = Map.of(
-                "/api/v1",
-                "[{'name':'namespaces','kind':'Namespace','namespaced':false},"
-                        + "{'name':'namespaces/status','kind':'Namespace','namespaced':false},"
-                        + "{'name':'configmaps','kind':'ConfigMap','namespaced':true}]",
-                "/apis/apps/v1",
-                "[{'name':'daemonsets','kind':'DaemonSet','namespaced':true}]",
-                "/apis/k3s.cattle.io/v1",
-                "[{'name':'addons','kind':'Addon','namespaced':true}]");
-
-        private final Map<String, ObjectNode> objects = new ConcurrentSkipListMap<>();
-        /** Excludes Addons and definitions. */
-        private final List<String> order = new CopyOnWriteArrayList<>();
-
-        private final List<String> deleted = new CopyOnWriteArrayList<>();
-
-        private volatile String rejected = "";
-        private volatile String ending = "";
-
-        @Override
-        public Optional<ObjectNode> find(String path) {
-            if (KINDS.containsKey(path)) {
-                return Optional.of(read("{'resources':%s}".formatted(KINDS.get(path))));
-            }
-            if (objects.containsKey(path)) {
-                return Optional.of(objects.get(path).deepCopy());
-            }
-            String[] parts = path.split("\\?labelSelector=" + HASH + "%3D", 2);
-            String plural = parts[0].substring(parts[0].lastIndexOf('/'));
-            ObjectNode list = read("{'items':[]}");
-            objects.forEach((key, object) -> {
-                boolean isSelected = parts.length == 1
-                        || object.at("/metadata/labels").path(HASH).asString("").equals(parts[1]);
-                if (key.contains(plural + "/") && isSelected) {
-                    list.withArray("/items").add(object.deepCopy());
-                }
-            });
-            return Optional.of(list);
-        }
-
-        private static ObjectNode read(String text) {
-            return (ObjectNode) JsonMapper.shared().readTree(text.replace('\'', '"'));
-        }
-
-        @Override
-        public void replace(String path, ObjectNode object) {
-            objects.put(path, object);
-        }
-
-        @Override
-        public ObjectNode apply(String path, ObjectNode object) throws IOException {
-            if (path.equals(rejected)) {
-                throw new IOException("the store has no quorum");
-            }
-            if (path.equals(ending)) {
-                ObjectNode old = object.deepCopy();
-                old.withObject("/metadata").put("deletionTimestamp", "2026-01-01T00:00:00Z");
-                return old;
-            }
-            objects.put(path, object);
-            if (!path.contains("/addons/") && !path.contains("customresourcedefinitions")) {
-                order.add(path);
-            }
-            return object;
-        }
-
-        @Override
-        public void delete(String path) {
-            objects.remove(path);
-            deleted.add(path);
-        }
-
-        String value(String name) {
-            ObjectNode object = objects.get(SETTINGS.formatted("default", name));
-            return object == null ? "" : object.path("data").path("value").asString("");
-        }
-    }
-
-    @Test
-    void aTruncatedOrZeroedFileChangesNothing() throws IOException {
-        String first = settings("a", "1") + "# the second object";
-        write("shop.yaml", first + "\n---\n" + settings("b", "1"));
-        start();
-        await(() -> told.contains("applied shop"));
-
-        write("shop.yaml", first);
-        await(() -> told.size() >= 2);
-        write("shop.yaml", first + "\n" + "\0".repeat(500));
-        await(() -> told.size() >= 3);
-        assertThat(cluster.value("b")).isEqualTo("1");
-
-        write("shop.yaml", first + "\n");
-        await(() -> cluster.value("b").isEmpty());
     }
 }

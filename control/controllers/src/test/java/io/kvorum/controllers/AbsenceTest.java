@@ -141,7 +141,9 @@ class AbsenceTest {
 
     @Test
     void aStaleListOfPodsDoesNotEndTheProtectionOfAClaim() {
-        post(CLAIMS.pathIn("default"), "{'metadata':{'name':'data','finalizers':['kubernetes.io/pvc-protection']},'spec':{}}");
+        post(
+                CLAIMS.pathIn("default"),
+                "{'metadata':{'name':'data','finalizers':['kubernetes.io/pvc-protection']},'spec':{}}");
         assertWaitsForCurrentRead(
                 "/api/v1/namespaces/default/pods",
                 () -> delete(CLAIMS, "data", "Background"),

@@ -47,6 +47,7 @@ public enum ProblemKind {
     INGRESS_ROLLOUT_STALLED("IngressRolloutStalled", WARNING, CLUSTER),
     INGRESS_VALUES_REJECTED("IngressValuesRejected", WARNING, CLUSTER),
     MANIFEST_FAILED("ManifestFailed", WARNING, REPORTED),
+    MANIFEST_INCOMPLETE("ManifestIncomplete", WARNING, REPORTED),
     POD_NETWORK_SETUP_FAILED("PodNetworkSetupFailed", WARNING, REPORTED),
     NETWORK_RANGE_CONFLICT("NetworkRangeConflict", WARNING, REPORTED),
     POD_SERVICES_UNREACHABLE("PodServicesUnreachable", CRITICAL, REPORTED),

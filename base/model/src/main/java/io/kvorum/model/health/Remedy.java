@@ -100,7 +100,7 @@ record Remedy(String action, String check, String command) {
                         "kubectl get events -A --field-selector involvedObject.kind=Service");
             case HELM_CHART_FAILED ->
                 new Remedy(
-                        "Read Helm's error with `kubectl logs -n NAMESPACE job/NAME`, and correct the HelmChart.",
+                        "Follow the remedy in the message. `kubectl logs -n NAMESPACE job/NAME` shows all of Helm's output.",
                         "workloads",
                         "kubectl get pods -A -l helmcharts.helm.cattle.io/chart");
             case PODS_AWAIT_QUORUM ->
@@ -121,6 +121,11 @@ record Remedy(String action, String check, String command) {
                         "Correct the HelmChartConfig traefik in kube-system.",
                         "workloads",
                         "kubectl describe helmchartconfig -n kube-system traefik");
+            case MANIFEST_INCOMPLETE ->
+                new Remedy(
+                        "Copy the whole file again. If you shortened it on purpose, end it with the line `...`.",
+                        "workloads",
+                        "kubectl describe addon -n kube-system");
             case MANIFEST_FAILED ->
                 new Remedy(
                         "The server's log and the events of the file's Addon have the reason. Correct the file, or move it out of the directory.",

@@ -32,8 +32,14 @@ class HelmChartMonitorTest {
     void theProblemNamesHelmsErrorAndTheRemedyWithoutValues() throws Exception {
         job("kube-system/helm-install-shop");
         ObjectNode pod = objects.pod("kube-system/helm-install-shop-1", "", "a", null);
-        pod.withObject("/metadata/labels").put("helmcharts.helm.cattle.io/chart", "shop").put("job-name", "helm-install-shop");
-        pod.withArray("/status/containerStatuses").addObject().withObject("/lastState/terminated").put("exitCode", 1).put("message", """
+        pod.withObject("/metadata/labels")
+                .put("helmcharts.helm.cattle.io/chart", "shop")
+                .put("job-name", "helm-install-shop");
+        pod.withArray("/status/containerStatuses")
+                .addObject()
+                .withObject("/lastState/terminated")
+                .put("exitCode", 1)
+                .put("message", """
                 Error: https://me:secret@charts.example/a?token=secret failed:
                 spec.selector: Invalid value: {"a":"secret"}: field is immutable
                 Remedy: revert the change

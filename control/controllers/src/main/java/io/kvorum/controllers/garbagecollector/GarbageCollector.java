@@ -4,7 +4,6 @@ import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.ApiResource;
-import io.kvorum.client.Discovery;
 import io.kvorum.client.Json;
 import io.kvorum.client.MetadataWatch;
 import io.kvorum.client.ObjectKey;
@@ -114,7 +113,8 @@ public final class GarbageCollector implements Controller {
         @Override
         public void deleted(ApiResource resource, ObjectMetadata object) {
             if (graph.dependentCount(object.uid()) > 0) {
-                deletedOwners.add(new AbsentOwners.Owner(resource.group(), resource.kind(), object.key(), object.uid()));
+                deletedOwners.add(
+                        new AbsentOwners.Owner(resource.group(), resource.kind(), object.key(), object.uid()));
             }
         }
 
@@ -252,7 +252,9 @@ public final class GarbageCollector implements Controller {
         var owner = new AbsentOwners.Owner(
                 apiVersion.substring(0, Math.max(0, apiVersion.indexOf('/'))),
                 reference.path("kind").asString(),
-                new ObjectKey(dependent.object().key().namespace(), reference.path("name").asString()),
+                new ObjectKey(
+                        dependent.object().key().namespace(),
+                        reference.path("name").asString()),
                 uid);
         try {
             return standingOnServer(owner, apiVersion);
@@ -270,7 +272,8 @@ public final class GarbageCollector implements Controller {
                 .filter(found -> isServedAs(found, apiVersion))
                 .orElseThrow(() -> notServed(named.kind(), apiVersion));
         if (resource.namespaced() && named.key().namespace().isEmpty()) {
-            // A cluster-scoped object cannot have a namespaced owner, and an invalid reference must not cause a deletion.
+            // A cluster-scoped object cannot have a namespaced owner, and an invalid reference must not cause a
+            // deletion.
             return Standing.SOLID;
         }
         AbsentOwners.Owner owner = resource.namespaced() ? named : named.atClusterScope();
@@ -429,7 +432,8 @@ public final class GarbageCollector implements Controller {
     /** Reads an object in the version that is watched now. Without a watch, its kind is gone, so no retry could read it. */
     private Optional<JsonNode> read(OwnerGraph.Node node) {
         return watches.current(node.resource())
-                .flatMap(resource -> read(resource, node.object().key(), node.object().uid()));
+                .flatMap(resource ->
+                        read(resource, node.object().key(), node.object().uid()));
     }
 
     private ApiResource current(OwnerGraph.Node node) {

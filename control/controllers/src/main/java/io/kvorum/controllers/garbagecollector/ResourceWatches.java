@@ -120,7 +120,8 @@ final class ResourceWatches implements AutoCloseable {
             if (!present.contains(name) && !found.hasFailed(watch.resource().group())) {
                 watches.remove(name);
                 watch.close();
-                // Otherwise, they would block a foreground deletion, and count as owners if the kind returns without them.
+                // Otherwise, they would block a foreground deletion, and count as owners if the kind returns without
+                // them.
                 watch.knownUids().forEach(listener::gone);
             }
         });

@@ -16,7 +16,11 @@ import java.util.stream.Collectors;
 /** Deletes all objects in a namespace and reports what remains. One thread per namespace. */
 final class NamespaceContent {
     /** The objects that remain: counts by resource and by finalizer, the failures, and the resources that returned 404. */
-    record Left(Map<String, Integer> counts, Map<String, Integer> finalizers, List<String> failures, List<ApiResource> notFound) {
+    record Left(
+            Map<String, Integer> counts,
+            Map<String, Integer> finalizers,
+            List<String> failures,
+            List<ApiResource> notFound) {
         boolean isEmpty() {
             return counts.isEmpty() && failures.isEmpty();
         }

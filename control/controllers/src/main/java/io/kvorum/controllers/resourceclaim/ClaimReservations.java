@@ -101,8 +101,7 @@ public final class ClaimReservations extends KeyedController {
         boolean isPod = "pods".equals(consumer.getResource())
                 && (consumer.getApiGroup() == null || consumer.getApiGroup().isEmpty());
         ObjectKey key = new ObjectKey(claim.getMetadata().getNamespace(), consumer.getName());
-        return !isPod
-                || needsDevices(key, consumer.getUid());
+        return !isPod || needsDevices(key, consumer.getUid());
     }
 
     private boolean needsDevices(ObjectKey key, String uid) {

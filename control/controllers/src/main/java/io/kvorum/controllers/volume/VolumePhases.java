@@ -162,7 +162,9 @@ public final class VolumePhases extends KeyedController {
     private Optional<PersistentVolumeClaim> claimOf(ObjectKey key, ObjectReference holder) {
         return claims.find(key)
                 .filter(claim -> isNamed(holder, claim))
-                .or(() -> context.api().findCurrent(PersistentVolumeClaim.class, key).filter(claim -> isNamed(holder, claim)));
+                .or(() -> context.api()
+                        .findCurrent(PersistentVolumeClaim.class, key)
+                        .filter(claim -> isNamed(holder, claim)));
     }
 
     private static boolean isNamed(ObjectReference holder, PersistentVolumeClaim claim) {

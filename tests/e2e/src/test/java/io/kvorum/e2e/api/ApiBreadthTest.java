@@ -205,7 +205,7 @@ class ApiBreadthTest {
         assertThat(server.kubectl("get", "deployment", "shop", "-n", "shop", "-o", "jsonpath={.spec.replicas}"))
                 .isEqualTo("2");
 
-        Files.writeString(file, "# closed\n");
+        Files.writeString(file, "# closed\n...\n");
         awaitRelease("");
         Await.until(
                 "the end of the HelmChart",
