@@ -1,5 +1,7 @@
 package io.kvorum.backups;
 
+import io.kvorum.nodestate.replaced.Erasure;
+import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
 import io.kvorum.http.Exchange;
@@ -109,7 +111,9 @@ public final class SnapshotCopies implements ServerComponent {
             Directories.createPrivate(directory);
             AtomicFile.publish(file, directory.resolve(name.text()));
             versions.clear();
-            replaced.forEach(each -> AtomicFile.delete(each.snapshot().file()));
+            for (Held each : replaced) {
+                Erasure.erase(each.snapshot().file(), new Grounds.Retention("of one copy of the newest snapshot"));
+            }
             return file;
         } finally {
             Directories.delete(incoming);

@@ -68,6 +68,10 @@ public final class S3Options {
         return values.containsKey("bucket") ? Optional.empty() : Optional.ofNullable(values.get("config-secret"));
     }
 
+    boolean hasRetention() {
+        return values.containsKey("retention");
+    }
+
     /** The number of snapshots kept in S3 per prefix; empty for the same as on disk. */
     public Optional<Integer> retention() {
         return Optional.ofNullable(values.get("retention")).map(text -> {

@@ -68,8 +68,7 @@ final class ServerBucket {
                     .log("snapshot uploaded and verified");
             uploaded.accept(copy);
             return retention
-                    .map(local -> bucket.prune(new Retention(
-                            local.prefix(), node, options.retention().orElse(local.keep()), local.justSaved())))
+                    .map(local -> bucket.prune(local.keeping(options.retention().orElse(local.keep()))))
                     .orElse(List.of());
         });
     }
@@ -110,7 +109,7 @@ final class ServerBucket {
             List<BucketSnapshot> deleted = new ArrayList<>();
             for (BucketSnapshot each : bucket.list()) {
                 if (names.contains(each.name().text())
-                        && bucket.delete(new SnapshotName(each.name().text()))) {
+                        && bucket.delete(each.name(), SnapshotService.DELETE)) {
                     deleted.add(each);
                 }
             }
@@ -122,7 +121,7 @@ final class ServerBucket {
         return work(
                 request,
                 (bucket, options) -> bucket.prune(
-                        new Retention(prefix, node, options.retention().orElse(keep))));
+                        new Retention(prefix, node, options.retention().orElse(keep)).orderedBy(SnapshotService.PRUNE)));
     }
 
     private Result work(BucketRequest request, BiFunction<S3Bucket, S3Options, List<BucketSnapshot>> work) {

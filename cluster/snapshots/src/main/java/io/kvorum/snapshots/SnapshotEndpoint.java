@@ -123,7 +123,7 @@ public final class SnapshotEndpoint implements Endpoint {
                 directory,
                 Optional.ofNullable(request.compress()),
                 retention(request),
-                bucket(request));
+                bucket(request), false);
         SnapshotService.Saved saved = service.save(wanted, progress);
         return result(saved.snapshot(), saved.deleted(), saved.bucket());
     }

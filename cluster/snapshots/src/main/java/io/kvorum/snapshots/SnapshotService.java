@@ -1,5 +1,7 @@
 package io.kvorum.snapshots;
 
+import java.io.File;
+import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import io.kvorum.files.DataMount;
 import io.kvorum.model.linux.DiskSpace;
@@ -36,11 +38,14 @@ public final class SnapshotService implements AutoCloseable {
     /** The default prefix of on-demand snapshots. */
     public static final String ON_DEMAND = "on-demand";
 
-    /**
-     * The minimum retention of on-demand snapshots. They need a retention limit too, because a script may request one every five
-     * minutes.
-     */
-    private static final int LEAST_KEPT_ON_DEMAND = 10;
+    static final Grounds DELETE = new Grounds.Command("k3s etcd-snapshot delete");
+    static final String PRUNE = "k3s etcd-snapshot prune";
+
+    /** More on-demand snapshots than these must leave {@link #RESERVE_PERCENT} free, because a script may request one every minute. */
+    private static final int FEW_ON_DEMAND = 10;
+
+    /** Stays above the 5 % at which the kubelet evicts pods. */
+    private static final int RESERVE_PERCENT = 7;
 
     /** The free space that a snapshot must leave on its disk, which often also holds the store. */
     private static final long SPARE_BYTES = 64L << 20;
@@ -59,6 +64,7 @@ public final class SnapshotService implements AutoCloseable {
     private final ServerBucket bucket;
     private final NamespaceRestore namespaces;
     private final SnapshotUploads uploads;
+    private final SnapshotGrace grace;
     private final AtomicLong scheduledCount = new AtomicLong();
 
     /** Held while a snapshot is written and older ones are pruned, but not during an upload. */
@@ -94,7 +100,8 @@ public final class SnapshotService implements AutoCloseable {
         this.bucket = new ServerBucket(settings, naming.node(), new S3ConfigSecret(cluster.objects()));
         this.namespaces = new NamespaceRestore(
                 cluster.objects(), cluster.password(), settings.serverDirectory(), BuiltInCatalogue.load());
-        this.uploads = new SnapshotUploads(settings, naming.node(), bucket, observer);
+        this.grace = new SnapshotGrace(settings.serverDirectory(), settings.cron());
+        this.uploads = new SnapshotUploads(settings, naming.node(), bucket, observer, grace);
     }
 
     /**
@@ -156,6 +163,10 @@ public final class SnapshotService implements AutoCloseable {
             SavedSnapshot saved;
             try (PointInTimeContent content = source.get()) {
                 rejectWithoutSpace(target.directory(), content.sizeBytes(), isCompressed);
+                if (request.retention().filter(count -> count > 0).isEmpty() && !request.isAutomatic()) {
+                    File disk = target.directory().toFile();
+                    rejectNearPressure(target, disk.getUsableSpace() - content.sizeBytes(), disk.getTotalSpace());
+                }
                 var order = new SaveOptions(
                         request.prefix(),
                         naming.node(),
@@ -178,8 +189,11 @@ public final class SnapshotService implements AutoCloseable {
 
     private Saved upload(Saved local, SnapshotRequest request, SaveProgress progress) {
         SavedSnapshot saved = local.snapshot();
+        // The server's --etcd-s3-retention does not limit on-demand snapshots.
+        Optional<Retention> inBucket = Optional.of(retention(request, saved))
+                .filter(_ -> request.retention().isPresent() || request.bucket().options().hasRetention());
         ServerBucket.Result result = IdlePriorityThread.call(
-                "snapshot-upload", () -> uploads.upload(saved, request.bucket(), retention(request, saved), progress));
+                "snapshot-upload", () -> uploads.upload(saved, request.bucket(), inBucket, progress));
         return new Saved(saved, local.deleted(), result);
     }
 
@@ -206,9 +220,11 @@ public final class SnapshotService implements AutoCloseable {
     }
 
     private Retention retention(SnapshotRequest request, SavedSnapshot saved) {
-        int kept =
-                request.retention().map(Retention::limit).orElse(Math.max(LEAST_KEPT_ON_DEMAND, settings.retention()));
-        return new Retention(request.prefix(), naming.node(), kept).after(saved.name());
+        int kept = Retention.limit(request.retention().orElse(0));
+        Retention rule = new Retention(request.prefix(), naming.node(), kept).after(saved.name());
+        return request.isAutomatic()
+                ? rule.with(grace.at(saved.createdAt()))
+                : rule.orderedBy("the retention flag of k3s etcd-snapshot save");
     }
 
     private SnapshotCatalogue catalogueOf(Optional<Path> requested) {
@@ -252,6 +268,24 @@ public final class SnapshotService implements AutoCloseable {
         }
     }
 
+    /** Keeps an archive that nothing prunes from causing the eviction of pods. */
+    void rejectNearPressure(SnapshotCatalogue target, long leftBytes, long totalBytes) {
+        if (leftBytes >= totalBytes / 100 * RESERVE_PERCENT) {
+            return;
+        }
+        List<String> automatic = List.of(settings.prefix(), AutomaticSnapshots.FIRST_PREFIX, UpgradeSnapshot.PREFIX);
+        long count = target.list().stream()
+                .flatMap(each -> each.name().prefixOn(naming.node()).stream())
+                .filter(prefix -> !automatic.contains(prefix))
+                .count();
+        if (count >= FEW_ON_DEMAND) {
+            throw new SnapshotOperationFailed(
+                    ("%s has %d on-demand snapshots, and another one would leave less than %d%% of its disk free; delete "
+                                    + "some with k3s etcd-snapshot prune or delete")
+                            .formatted(target.directory(), count, RESERVE_PERCENT));
+        }
+    }
+
     /** Lists the snapshots, oldest first. */
     public List<SavedSnapshot> list(Optional<Path> directory) {
         return catalogueOf(directory).list();
@@ -263,7 +297,7 @@ public final class SnapshotService implements AutoCloseable {
         List<SavedSnapshot> deleted = new ArrayList<>();
         for (String name : names) {
             Optional<SavedSnapshot> found = target.named(new SnapshotName(name));
-            found.filter(each -> target.delete(each.name())).ifPresent(deleted::add);
+            found.filter(each -> target.delete(each.name(), DELETE)).ifPresent(deleted::add);
         }
         deleted.forEach(observer::deleted);
         return deleted;
@@ -271,7 +305,7 @@ public final class SnapshotService implements AutoCloseable {
 
     /** @return the deleted snapshots */
     public List<SavedSnapshot> prune(String prefix, int keep, Optional<Path> directory) {
-        return prune(catalogueOf(directory), new Retention(prefix, naming.node(), keep));
+        return prune(catalogueOf(directory), new Retention(prefix, naming.node(), keep).orderedBy(PRUNE));
     }
 
     private List<SavedSnapshot> prune(SnapshotCatalogue target, Retention retention) {

@@ -25,6 +25,7 @@ final class SnapshotUploads implements AutoCloseable {
     private final SnapshotCatalogue catalogue;
     private final ServerBucket bucket;
     private final SnapshotObserver observer;
+    private final SnapshotGrace grace;
     private final BackgroundTask task;
 
     /** Held for a whole upload, which the S3 timeout limits, because a new upload deletes unfinished ones as leftovers. */
@@ -33,7 +34,8 @@ final class SnapshotUploads implements AutoCloseable {
     /** The last snapshot whose failure was reported, so that retries record no further Events. Guarded by the lock. */
     private @Nullable SnapshotName reported;
 
-    SnapshotUploads(SnapshotSettings settings, String node, ServerBucket bucket, SnapshotObserver observer) {
+    SnapshotUploads(SnapshotSettings settings, String node, ServerBucket bucket, SnapshotObserver observer, SnapshotGrace grace) {
+        this.grace = grace;
         this.settings = settings;
         this.node = node;
         this.catalogue = new SnapshotCatalogue(settings.directory());
@@ -62,13 +64,13 @@ final class SnapshotUploads implements AutoCloseable {
     }
 
     /** Uploads a snapshot that was just saved, and returns the snapshots that this displaced from S3. */
-    ServerBucket.Result upload(SavedSnapshot saved, BucketRequest request, Retention retention, SaveProgress progress) {
+    ServerBucket.Result upload(SavedSnapshot saved, BucketRequest request, Optional<Retention> retention, SaveProgress progress) {
         if (!request.isWanted().orElse(settings.isForS3())) {
             return ServerBucket.Result.NONE;
         }
         uploading.lock();
         try {
-            return copy(saved, request, Optional.of(retention), progress);
+            return copy(saved, request, retention, progress);
         } finally {
             uploading.unlock();
             task.wake();
@@ -107,14 +109,14 @@ final class SnapshotUploads implements AutoCloseable {
                         Duration.ZERO);
                 return ServerBucket.Result.NONE;
             }
-            return copy(
-                    saved, BucketRequest.AS_SET, saved.name().prefixOn(node).flatMap(this::retention), (_, _) -> {});
+            Optional<Retention> retention = saved.name().prefixOn(node).flatMap(this::retention).map(rule -> rule.with(grace.at(saved.createdAt())));
+            return copy(saved, BucketRequest.AS_SET, retention, (_, _) -> {});
         } finally {
             uploading.unlock();
         }
     }
 
-    /** Returns empty for on-demand snapshots, whose retention is part of the request. The next request prunes them. */
+    /** Returns empty for on-demand snapshots, which only a command prunes. */
     private Optional<Retention> retention(String prefix) {
         if (prefix.equals(settings.prefix())) {
             return Optional.of(new Retention(prefix, node, settings.retention()));

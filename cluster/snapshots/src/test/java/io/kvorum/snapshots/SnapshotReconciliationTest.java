@@ -50,6 +50,9 @@ class SnapshotReconciliationTest implements SnapshotObserver {
     private long second = 100;
     private long revision = 10;
     private boolean isStale;
+    private String cron = "@daily";
+    private int retention = 5;
+    private String s3Retention = "";
 
     private record Content(Path scratch, long sizeBytes, long revision, boolean isStale) implements PointInTimeContent {
         @Override
@@ -159,6 +162,66 @@ class SnapshotReconciliationTest implements SnapshotObserver {
     }
 
     @Test
+    void onDemandSnapshotsAreAllKept() {
+        s3Retention = "2";
+        service = service(true);
+        for (int count = 0; count < 12; count++) {
+            service.save(new SnapshotRequest("on-demand", Optional.empty(), Optional.empty(), Optional.empty(), BucketRequest.AS_SET, false), (_, _) -> {});
+        }
+
+        assertThat(names()).hasSize(12);
+        assertThat(bucket.objects).hasSize(12);
+        var catalogue = new SnapshotCatalogue(service.settings().directory());
+        service.rejectNearPressure(catalogue, 70, 1000);
+        assertThatThrownBy(() -> service.rejectNearPressure(catalogue, 69, 1000)).hasMessageContaining("12 on-demand snapshots");
+        assertThat(service.prune("on-demand", 9, Optional.empty())).hasSize(3);
+        service.rejectNearPressure(catalogue, 0, 1000);
+    }
+
+    @Test
+    void historyOutlastsALowerRetentionBySevenDays() {
+        saveDaily(6);
+        List<String> history = names().subList(1, 4);
+        assertThat(names()).hasSize(5);
+        saveDaily(1);
+
+        retention = 1;
+        service = service(true);
+        saveDaily(1);
+        second += Duration.ofDays(400).toSeconds(); // a wrong clock
+        service = service(true);
+        saveDaily(6);
+
+        assertThat(names()).hasSize(6).containsAll(history);
+        assertThat(bucket.objects).containsOnlyKeys(names());
+        saveDaily(1);
+        assertThat(names()).hasSize(1);
+        assertThat(bucket.objects).containsOnlyKeys(names());
+    }
+
+    @Test
+    void historyOutlastsAFasterSchedule() {
+        saveDaily(5);
+        List<String> history = names();
+
+        cron = "* * * * *";
+        service = service(true);
+        for (int count = 0; count < 7; count++) {
+            automatic().saveScheduled();
+        }
+
+        assertThat(names()).hasSize(10).containsAll(history);
+        assertThat(bucket.objects).containsOnlyKeys(names());
+    }
+
+    private void saveDaily(int days) {
+        for (int day = 0; day < days; day++) {
+            second += Duration.ofDays(1).toSeconds();
+            automatic().saveScheduled();
+        }
+    }
+
+    @Test
     void firstSnapshotIsSavedOnceAndAgainAfterARestore() throws IOException {
         service = service(false);
         saveFirst();
@@ -258,7 +321,7 @@ class SnapshotReconciliationTest implements SnapshotObserver {
     }
 
     private static SnapshotRequest request(int kept, BucketRequest s3) {
-        return new SnapshotRequest("nightly", Optional.empty(), Optional.empty(), Optional.of(kept), s3);
+        return new SnapshotRequest("nightly", Optional.empty(), Optional.empty(), Optional.of(kept), s3, false);
     }
 
     private PointInTimeContent content() {
@@ -269,13 +332,13 @@ class SnapshotReconciliationTest implements SnapshotObserver {
         var settings = new SnapshotSettings(
                 true,
                 "nightly",
-                "@daily",
-                5,
+                cron,
+                retention,
                 server.resolve("snapshots"),
                 true,
                 false,
                 isForS3,
-                bucket.options(),
+                s3Retention.isEmpty() ? bucket.options() : bucket.options().under(S3Options.of(Map.of("retention", s3Retention))),
                 server,
                 Duration.ZERO);
         return new SnapshotService(

@@ -63,7 +63,7 @@ class DirectionsTest {
         modules.put("jraft", Set.of("model", "files", "raft"));
         modules.put("store", Set.of("model", "mvcc"));
         modules.put("engine", Set.of("model", "files", "mvcc", "store", "raft", "backend"));
-        modules.put("snapshot", Set.of("model", "files", "store", "engine", "mvcc", "raft", "backend"));
+        modules.put("snapshot", Set.of("model", "files", "nodestate", "store", "engine", "mvcc", "raft", "backend"));
         modules.put("sql", Set.of("model", "pki", "mvcc", "store"));
         modules.put("inmemory", Set.of("model", "mvcc", "store"));
         modules.put("externaletcd", Set.of("model", "pki", "mvcc", "store"));

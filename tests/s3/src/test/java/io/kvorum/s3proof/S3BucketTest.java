@@ -1,5 +1,6 @@
 package io.kvorum.s3proof;
 
+import io.kvorum.nodestate.replaced.Grounds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -52,7 +53,7 @@ class S3BucketTest {
 
     @BeforeEach
     void empty() {
-        bucket.list().forEach(each -> bucket.delete(each.name()));
+        bucket.list().forEach(each -> bucket.delete(each.name(), new Grounds.Command("delete")));
     }
 
     @Test
@@ -140,8 +141,8 @@ class S3BucketTest {
     void deletingAMissingSnapshotIsReported() throws IOException {
         bucket.upload(snapshot("on-demand-h1-7", 10), done -> {});
 
-        assertThat(bucket.delete(new SnapshotName("on-demand-h1-7"))).isTrue();
-        assertThat(bucket.delete(new SnapshotName("on-demand-h1-7"))).isFalse();
+        assertThat(bucket.delete(new SnapshotName("on-demand-h1-7"), new Grounds.Command("delete"))).isTrue();
+        assertThat(bucket.delete(new SnapshotName("on-demand-h1-7"), new Grounds.Command("delete"))).isFalse();
     }
 
     @Test

@@ -40,7 +40,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
             names = {"--snapshot-retention", "--etcd-snapshot-retention"},
             paramLabel = "COUNT",
             description =
-                    "Number of snapshots with this prefix to keep (default 10, or the server's setting if higher).")
+                    "Number of snapshots with this prefix to keep (default: all).")
     private @Nullable Integer retention;
 
     @Option(

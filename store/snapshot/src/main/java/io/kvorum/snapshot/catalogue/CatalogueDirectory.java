@@ -1,5 +1,7 @@
 package io.kvorum.snapshot.catalogue;
 
+import io.kvorum.nodestate.replaced.Erasure;
+import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
 import java.io.IOException;
@@ -104,9 +106,8 @@ record CatalogueDirectory(Path snapshots, Path metadata) {
         return snapshots.resolve("." + name + UPLOAD);
     }
 
-    void delete(String name) throws IOException {
-        Files.deleteIfExists(snapshots.resolve(name));
-        Directories.sync(snapshots);
+    void delete(String name, Grounds grounds) throws IOException {
+        Erasure.erase(snapshots.resolve(name), grounds);
         Files.deleteIfExists(metadata.resolve(name));
         Files.deleteIfExists(uploadMarker(name));
     }

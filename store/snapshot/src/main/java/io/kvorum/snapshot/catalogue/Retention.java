@@ -1,5 +1,9 @@
 package io.kvorum.snapshot.catalogue;
 
+import java.util.stream.Collectors;
+import java.util.function.BiConsumer;
+import java.util.Map;
+import io.kvorum.nodestate.replaced.Grounds;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,9 +17,25 @@ import java.util.function.Predicate;
  *
  * @param justSaved is treated as the newest, even if the clock was set back
  */
-public record Retention(String prefix, String node, int keep, Optional<SnapshotName> justSaved) {
+public record Retention(String prefix, String node, int keep, Optional<SnapshotName> justSaved, Expiry expiry) {
+    /** Decides when a snapshot that exceeds the count is erased. */
+    @FunctionalInterface
+    public interface Expiry {
+        /**
+         * Returns the snapshots to erase now, each with its grounds.
+         *
+         * @param place the directory or bucket
+         */
+        Map<SnapshotName, Grounds> select(String place, Retention rule, List<? extends NamedSnapshot> expired);
+    }
+
+    /** Creates a rule that erases at once, as suits a count that cannot change. */
     public Retention(String prefix, String node, int keep) {
-        this(prefix, node, keep, Optional.empty());
+        this(prefix, node, keep, Optional.empty(), (_, rule, expired) -> all(expired, rule.grounds()));
+    }
+
+    private static Map<SnapshotName, Grounds> all(List<? extends NamedSnapshot> expired, Grounds grounds) {
+        return expired.stream().collect(Collectors.toMap(NamedSnapshot::name, _ -> grounds));
     }
 
     /** Converts a configured count to the number of snapshots to keep. A count below 1 disables pruning. */
@@ -24,7 +44,38 @@ public record Retention(String prefix, String node, int keep, Optional<SnapshotN
     }
 
     public Retention after(SnapshotName saved) {
-        return new Retention(prefix, node, keep, Optional.of(saved));
+        return new Retention(prefix, node, keep, Optional.of(saved), expiry);
+    }
+
+    public Retention keeping(int count) {
+        return new Retention(prefix, node, count, justSaved, expiry);
+    }
+
+    public Retention with(Expiry other) {
+        return new Retention(prefix, node, keep, justSaved, other);
+    }
+
+    public Retention orderedBy(String command) {
+        return with((_, _, expired) -> all(expired, new Grounds.Command(command)));
+    }
+
+    public Grounds grounds() {
+        return new Grounds.Retention("of %d snapshots".formatted(keep));
+    }
+
+    /** Erases those of the {@link #expired} snapshots that are due, and returns them. */
+    public <S extends NamedSnapshot> List<S> erase(
+            String place, List<S> expired, BiConsumer<SnapshotName, Grounds> eraser) {
+        Map<SnapshotName, Grounds> due = expiry.select(place, this, expired);
+        List<S> erased = new ArrayList<>();
+        for (S each : expired) {
+            Grounds grounds = due.get(each.name());
+            if (grounds != null) {
+                eraser.accept(each.name(), grounds);
+                erased.add(each);
+            }
+        }
+        return erased;
     }
 
     /**

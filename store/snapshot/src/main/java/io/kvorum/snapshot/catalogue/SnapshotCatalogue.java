@@ -1,5 +1,6 @@
 package io.kvorum.snapshot.catalogue;
 
+import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.files.Directories;
 import io.kvorum.snapshot.SnapshotContent;
 import io.kvorum.snapshot.SnapshotFile;
@@ -183,12 +184,12 @@ public final class SnapshotCatalogue {
     }
 
     /** @return true if the snapshot existed */
-    public boolean delete(SnapshotName name) {
+    public boolean delete(SnapshotName name, Grounds grounds) {
         if (named(name).isEmpty()) {
             return false;
         }
         try {
-            directory.delete(name.text());
+            directory.delete(name.text(), grounds);
             return true;
         } catch (IOException e) {
             throw new SnapshotInaccessible(path.resolve(name.text()), "delete", e);
@@ -199,9 +200,7 @@ public final class SnapshotCatalogue {
     public List<SavedSnapshot> prune(Retention retention) {
         List<SavedSnapshot> all = list();
         verified.keySet().retainAll(Set.copyOf(all));
-        List<SavedSnapshot> old = retention.expired(all, SavedSnapshot::data, this::isStillIntact);
-        old.forEach(each -> delete(each.name()));
-        return List.copyOf(old);
+        return retention.erase(path.toString(), retention.expired(all, SavedSnapshot::data, this::isStillIntact), this::delete);
     }
 
     private boolean isStillIntact(SavedSnapshot snapshot) {

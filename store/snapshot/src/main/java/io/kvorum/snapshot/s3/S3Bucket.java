@@ -1,5 +1,7 @@
 package io.kvorum.snapshot.s3;
 
+import io.kvorum.nodestate.replaced.Erasure;
+import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.catalogue.Retention;
@@ -173,7 +175,7 @@ public final class S3Bucket implements AutoCloseable {
      *
      * @return whether it existed
      */
-    public boolean delete(SnapshotName name) {
+    public boolean delete(SnapshotName name, Grounds grounds) {
         Deadline deadline = Deadline.in(settings.timeout());
         return attempt("delete " + name, () -> {
             try {
@@ -182,10 +184,12 @@ public final class S3Bucket implements AutoCloseable {
             } catch (NoSuchKeyException e) {
                 return false;
             }
+            Erasure.erase("snapshot %s in %s".formatted(name, location()), grounds, () -> {
             for (String key : List.of(settings.place().prefix() + K3S_METADATA + name.text(), key(name))) {
                 client.deleteObject(
                         request -> request.bucket(bucket()).key(key).overrideConfiguration(deadline::limit));
             }
+            });
             return true;
         });
     }
@@ -194,8 +198,7 @@ public final class S3Bucket implements AutoCloseable {
     public List<BucketSnapshot> prune(Retention retention) {
         List<BucketSnapshot> old =
                 retention.expired(list(), each -> metadata(each.name()).data(), _ -> true);
-        old.forEach(each -> delete(each.name()));
-        return List.copyOf(old);
+        return retention.erase(location(), old, this::delete);
     }
 
     /**

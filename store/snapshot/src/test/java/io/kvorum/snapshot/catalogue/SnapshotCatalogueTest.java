@@ -1,5 +1,6 @@
 package io.kvorum.snapshot.catalogue;
 
+import io.kvorum.nodestate.replaced.Grounds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -179,8 +180,8 @@ class SnapshotCatalogueTest {
     void deletingAMissingSnapshotIsReported() {
         SavedSnapshot saved = save("etcd-snapshot", NOON, false);
 
-        assertThat(catalogue.delete(saved.name())).isTrue();
-        assertThat(catalogue.delete(saved.name())).isFalse();
+        assertThat(catalogue.delete(saved.name(), new Grounds.Command("delete"))).isTrue();
+        assertThat(catalogue.delete(saved.name(), new Grounds.Command("delete"))).isFalse();
     }
 
     @Test
