@@ -27,6 +27,11 @@
       <artifactId>snapshot</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.kvorum</groupId>
+      <artifactId>node-state</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The S3 server for the tests. It runs in a separate process. -->
     <dependency>
       <groupId>org.gaul</groupId>

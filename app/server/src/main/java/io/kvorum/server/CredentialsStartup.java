@@ -5,6 +5,7 @@ import io.kvorum.certificates.Certificates;
 import io.kvorum.certificates.ServerNameRecords;
 import io.kvorum.certificates.TokenRotation;
 import io.kvorum.certificates.revocation.NodeRevocations;
+import io.kvorum.certificates.revocation.RevocationRecord;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.pki.ReloadableKeyManager;
@@ -75,6 +76,7 @@ final class CredentialsStartup {
         ReloadableKeyManager identity = certificates.live(certificates.supervisor());
         return new NodeRevocations(
                 store,
+                new RevocationRecord(config.serverDirectory()),
                 membership,
                 cluster,
                 api.revokedNodes(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.certificates.revocation.NodeNames;
 import io.kvorum.certificates.revocation.RevocationClient;
+import io.kvorum.files.Directories;
 import io.kvorum.http.HttpConfig;
 import io.kvorum.http.HttpsServer;
 import io.kvorum.http.Tls;
@@ -18,15 +19,19 @@ import io.kvorum.membership.node.NodeCredentials;
 import io.kvorum.membership.node.NodePassword;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
+import io.kvorum.model.KeyRange;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.host.FreePorts;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.NodeRecord;
 import io.kvorum.pki.LeafProfile;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.pki.Trust;
 import io.kvorum.pki.revocation.NodeBinding;
 import io.kvorum.server.store.LiveSiteCheck;
+import io.kvorum.store.Consistency;
 import io.kvorum.supervisor.NodePasswords;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -115,6 +120,53 @@ class NodeRevocationTest {
 
         assertStatus(revoked, 401);
         assertStatus(valid, 200);
+    }
+
+    @Test
+    void revocationsOutlastARestoreOfTheDatastore() throws Exception {
+        List<Client> revoked = new ArrayList<>(clients(join("r1")));
+        revoked.addAll(clients(join("r2")));
+        revoked.addAll(List.of(podOn("r1"), podOn("r2")));
+        Path etcd = directory.resolve("db/etcd");
+        server.close();
+        assertThat(new ProcessBuilder(
+                                "cp",
+                                "-a",
+                                etcd.toString(),
+                                hosts.resolve("etcd").toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        start();
+        var before = new RevocationClient(directory, server.url);
+        before.revoke("r1", false);
+        before.revoke("r2", false);
+        before.allow("r2");
+        List<Client> replacement = clients(join("r2"));
+
+        server.close();
+        Directories.delete(etcd);
+        Files.move(hosts.resolve("etcd"), etcd);
+        start();
+
+        assertStatus(revoked, 401);
+        assertStatus(replacement, 200);
+        var all = new Operation.Range(KeyRange.prefix(Key.of("/kvorum/revoked-nodes/r")));
+        await(() -> server.store.range(all, Consistency.LINEARIZABLE).answer().items().stream()
+                        .filter(item -> !item.value().utf8().contains("isPending"))
+                        .count()
+                == 2);
+        assertThat(server.cluster.find("/api/v1/nodes/r1")).isEmpty();
+        assertThat(new NodePasswords(server.cluster).hash("r2")).isEmpty();
+
+        server.close();
+        NodeRecord.inServer(directory, NodeFile.REVOKED_NODES).delete();
+        start();
+
+        assertStatus(revoked, 401);
+        assertStatus(replacement, 200);
+        new RevocationClient(directory, server.url).allow("r1");
+        assertStatus(clients(join("r1")), 200);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.apiserver.ApiServer;
 import io.kvorum.apiserver.proxy.KubeletTunnels;
 import io.kvorum.certificates.revocation.NodeRevocations;
+import io.kvorum.certificates.revocation.RevocationRecord;
 import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.controlplane.ControlPlane;
 import io.kvorum.controlplane.ControlPlaneSettings;
@@ -98,6 +99,7 @@ final class RevocationServer implements AutoCloseable {
                 "revocations",
                 new NodeRevocations(
                         store,
+                        new RevocationRecord(directory),
                         membership,
                         cluster,
                         api.revokedNodes(),

@@ -1,12 +1,12 @@
 package io.kvorum.backups;
 
-import io.kvorum.nodestate.replaced.Erasure;
-import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.nodestate.replaced.Erasure;
+import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.DiskCalls;
 import io.kvorum.restic.DiskReserve;

@@ -1,6 +1,7 @@
 package io.kvorum.certificates;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.files.FileDamage;
 import io.kvorum.model.OperatorError;
 import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.LeafFiles;
@@ -17,7 +18,8 @@ public final class ServerCaStore {
     private ServerCaStore() {}
 
     /**
-     * Replaces the CAs and keeps a backup of the old ones. The next start issues certificates from the new CAs.
+     * Replaces the CAs. The old ones are kept with the token and the secrets encryption keys, which a restore replaces too, and which the
+     * replaced datastore and its backups need. The next start issues certificates from the new CAs.
      *
      * @param document the bootstrap data
      * @param afterStep called after every change on disk
@@ -27,6 +29,11 @@ public final class ServerCaStore {
             throws IOException {
         Path tls = NodeFile.TLS.inServer(serverDirectory);
         if (Files.exists(tls)) {
+            for (String key : List.of("token", "cred/encryption-config.json")) {
+                Path file = serverDirectory.resolve(key);
+                FileDamage.text(file)
+                        .ifPresent(text -> AtomicFile.write(tls.resolve(file.getFileName()), text, "rw-------"));
+            }
             Files.move(tls, free(serverDirectory, "tls-", now), StandardCopyOption.ATOMIC_MOVE);
             afterStep.run();
         }

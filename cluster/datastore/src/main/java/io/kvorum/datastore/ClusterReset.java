@@ -147,6 +147,7 @@ public final class ClusterReset {
                             seen.nodes().size()));
             Optional<String> password = ServerPassword.fitting(seen, config.serverDirectory(), config.token());
             Optional<String> authorities = authorities(seen, password);
+            new ReplacedRevocations(config, clock).keep(request.snapshots().directory());
             Path restoring = directories.begin();
             authorities.ifPresent(
                     text -> AtomicFile.write(restoring.resolve(RestoreDirectories.AUTHORITIES), text, "rw-------"));
@@ -154,7 +155,7 @@ public final class ClusterReset {
                     text -> AtomicFile.write(restoring.resolve(RestoreDirectories.TOKEN), text, "rw-------"));
             write(plain.file(), restoring);
             SelectedDatastore.presentFile(config)
-                    .ifPresent(replaced -> DatastoreMigration.replace(replaced, restoring));
+                    .ifPresent(replaced -> DatastoreMigration.replace(replaced, restoring, clock.instant()));
         }
         directories.complete();
         directories.finish(clock.instant());

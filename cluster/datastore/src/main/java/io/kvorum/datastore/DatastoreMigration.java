@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -37,6 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class DatastoreMigration {
     private static final Logger LOG = LoggerFactory.getLogger(DatastoreMigration.class);
     private static final String MARK = "moved";
+    private static final String MIGRATED = ".migrated";
 
     /** The timeout for this server to become the leader. It is longer than a shared datastore takes to replace a killed leader. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(30);
@@ -87,7 +89,7 @@ public final class DatastoreMigration {
             ClusterReset.makeMember(config, restoring);
             Path file = source.file();
             if (file != null) {
-                replace(file, restoring);
+                replace(file, restoring, clock.instant());
             }
             if (soleUse.isPresent() && copied.revision().next().isBefore(mark.write(soleUse.get()))) {
                 // A server that seemed to be down may have acknowledged writes during the copy.
@@ -116,8 +118,9 @@ public final class DatastoreMigration {
         return StoreCopy.into(restoring.resolve("member/state"), store, store instanceof SqlStore);
     }
 
-    /** Marks the SQLite file to be renamed once the new etcd is in place. */
-    static void replace(Path file, Path restoring) {
+    /** Marks the SQLite file to be renamed once the new etcd is in place. An earlier file of the new name is kept. */
+    static void replace(Path file, Path restoring, Instant now) {
+        StoreGuard.setAside(file.resolveSibling(file.getFileName() + MIGRATED), now);
         AtomicFile.write(restoring.resolve(MARK), file.toString(), "rw-------");
     }
 
@@ -141,7 +144,7 @@ public final class DatastoreMigration {
             for (String part : List.of("-journal", "-wal", "-shm", "")) {
                 Path each = file.resolveSibling(file.getFileName() + part);
                 if (Files.exists(each)) {
-                    Path aside = file.resolveSibling(file.getFileName() + ".migrated" + part);
+                    Path aside = file.resolveSibling(file.getFileName() + MIGRATED + part);
                     Files.move(each, aside, StandardCopyOption.ATOMIC_MOVE);
                 }
             }

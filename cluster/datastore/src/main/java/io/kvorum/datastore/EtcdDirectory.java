@@ -2,6 +2,8 @@ package io.kvorum.datastore;
 
 import io.kvorum.files.Directories;
 import io.kvorum.membership.StoreOrigin;
+import io.kvorum.nodestate.replaced.Origin;
+import io.kvorum.nodestate.replaced.ReplacedData;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -9,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,12 +27,13 @@ public final class EtcdDirectory {
     private static final String MEMBER = "member";
     private static final String DAMAGED = "etcd-damaged-";
     private static final String OLD = "etcd-old-";
-    private static final int MAX_DAMAGED_COPIES = 2;
 
+    private final Path dataDirectory;
     private final Path etcd;
 
     /** @param serverDirectory {@code <data-dir>/server} */
     public EtcdDirectory(Path serverDirectory) {
+        this.dataDirectory = serverDirectory.resolveSibling("");
         this.etcd = StoreOrigin.storeDirectory(serverDirectory);
     }
 
@@ -37,30 +42,34 @@ public final class EtcdDirectory {
         return Files.exists(etcd.resolve(MEMBER));
     }
 
-    /** Moves the member to {@code etcd-damaged-N}, and deletes the oldest copies. They are numbered because the clock may be wrong. */
-    public void setAsideDamaged() {
+    /** Moves a member to the node's {@link ReplacedData}. The other servers have its cluster's data, or it has never had any. */
+    void setAsideDamaged(InstantSource clock) {
         try {
-            List<Long> numbers = Stream.concat(
-                            Directories.names(etcd).stream(), Directories.names(etcd.resolveSibling("")).stream())
-                    .filter(name -> name.matches(DAMAGED + "\\d{1,18}"))
-                    .map(name -> Long.parseLong(name.substring(DAMAGED.length())))
-                    .sorted()
-                    .toList();
-            // Files without data, as an interrupted move leaves them, must not displace a copy.
-            long next = numbers.isEmpty() ? 1 : numbers.getLast() + (hasData() ? 1 : 0);
-            for (long number : numbers) {
-                if (number <= next - MAX_DAMAGED_COPIES) {
-                    Directories.delete(etcd.resolveSibling(DAMAGED + number));
-                    Directories.delete(etcd.resolve(DAMAGED + number));
-                }
-            }
-            moveTo(DAMAGED + next);
+            keepDamaged(clock);
+            moveTo(DAMAGED + 1);
+            keepDamaged(clock);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot set aside the files in " + etcd, e);
         }
     }
 
-    /** Moves the member to {@code etcd-old-TIME}, which only the operator deletes. */
+    /** Also takes the directories that an interruption or an earlier release has left. */
+    private void keepDamaged(InstantSource clock) throws IOException {
+        var store = new ReplacedData(dataDirectory, clock);
+        for (Path root : List.of(etcd.resolveSibling(""), etcd)) {
+            for (String name : Directories.names(root)) {
+                if (name.startsWith(DAMAGED)) {
+                    store.keep(
+                            root.resolve(name),
+                            root,
+                            Origin.of(Origin.Kind.DATASTORE, "etcd"),
+                            UUID.randomUUID().toString());
+                }
+            }
+        }
+    }
+
+    /** Moves the member to {@code etcd-old-TIME}, which only the operator deletes, because it may be the only copy. */
     void setAsideOld(Instant now) throws IOException {
         long seconds = now.getEpochSecond();
         while (Files.exists(etcd.resolveSibling(OLD + seconds)) || Files.exists(etcd.resolve(OLD + seconds))) {

@@ -113,11 +113,15 @@ public record SelectedDatastore(
 
     /** Returns the SQLite file that holds the cluster; empty if another kind of datastore does. */
     static Optional<Path> presentFile(DatastoreSettings config) {
+        return present(config).map(SelectedDatastore::file);
+    }
+
+    /** Returns the datastore of {@link #presentFile}. */
+    static Optional<SelectedDatastore> present(DatastoreSettings config) {
         return hasEtcd(config.serverDirectory())
                 ? Optional.empty()
                 : (config.flags().endpoint().isEmpty() ? fileOf(config) : Optional.of(named(config)))
-                        .map(SelectedDatastore::file)
-                        .filter(Files::exists);
+                        .filter(datastore -> datastore.file() != null && Files.exists(datastore.file()));
     }
 
     /** Returns the SQLite file that the server would open, create or migrate; empty if it would use none. */

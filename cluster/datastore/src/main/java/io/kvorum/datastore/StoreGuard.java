@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -95,7 +96,7 @@ public final class StoreGuard {
         if (!isNewClusterAllowed()) {
             throw refusal(problem.get());
         }
-        setAside(file);
+        setAside(file, clock.instant());
         leaveCluster();
     }
 
@@ -175,9 +176,9 @@ public final class StoreGuard {
     }
 
     /** Renames the database first, because without its WAL it would pass for a restored backup. */
-    private void setAside(Path file) {
+    static void setAside(Path file, Instant now) {
         Path directory = file.toAbsolutePath().resolveSibling("");
-        Path aside = ServerCaStore.free(directory, file.getFileName() + ".old-", clock.instant());
+        Path aside = ServerCaStore.free(directory, file.getFileName() + ".old-", now);
         try {
             for (String suffix : List.of("", "-wal", "-shm", "-journal")) {
                 if (Files.exists(Path.of(file + suffix))) {
@@ -188,6 +189,11 @@ public final class StoreGuard {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot rename " + file, e);
         }
+    }
+
+    /** See {@link EtcdDirectory#setAsideDamaged}. */
+    public void setAsideDamagedMember() {
+        new EtcdDirectory(server).setAsideDamaged(clock);
     }
 
     /** Prepares for a new cluster: sets the etcd member aside, and deletes the marker files of the previous datastore. */

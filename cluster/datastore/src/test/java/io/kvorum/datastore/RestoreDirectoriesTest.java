@@ -98,6 +98,7 @@ class RestoreDirectoriesTest {
     void currentCasAreBackedUpAndReplacedByThoseOfTheSnapshot() throws IOException {
         Files.createDirectories(server.resolve("tls"));
         Files.writeString(server.resolve("tls/server-ca.crt"), "old authority");
+        Files.writeString(server.resolve("token"), "rotated since");
         Files.createDirectories(server.resolve("agent"));
         Files.writeString(server.resolve("agent/client-kubelet.crt"), "of the old authority");
         Path restoring = directories.begin();
@@ -112,6 +113,7 @@ class RestoreDirectoriesTest {
         assertThat(server.resolve("tls/server-ca.crt")).hasContent("new");
         assertThat(server.resolve("tls/server-ca.key")).hasContent("key");
         assertThat(server.resolve("tls-1770638400/server-ca.crt")).hasContent("old authority");
+        assertThat(server.resolve("tls-1770638400/token")).hasContent("rotated since");
         assertThat(server.resolve("agent/client-kubelet.crt")).doesNotExist();
         assertThat(Files.readString(server.resolve("token"))).startsWith("K10").endsWith("::server:secret\n");
         assertThat(db.resolve("etcd").resolve(RestoreDirectories.TOKEN)).doesNotExist();

@@ -169,7 +169,8 @@ final class AutomaticSnapshots implements AutoCloseable {
     }
 
     private static SnapshotRequest request(String prefix, int kept) {
-        return new SnapshotRequest(prefix, Optional.empty(), Optional.empty(), Optional.of(kept), BucketRequest.AS_SET, true);
+        return new SnapshotRequest(
+                prefix, Optional.empty(), Optional.empty(), Optional.of(kept), BucketRequest.AS_SET, true);
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.kvorum.snapshots;
 import io.kvorum.snapshot.catalogue.Retention;
 import io.kvorum.snapshot.catalogue.SaveProgress;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
-import io.kvorum.snapshot.catalogue.SnapshotName;
 import io.kvorum.snapshot.s3.BucketFailure;
 import io.kvorum.snapshot.s3.BucketSnapshot;
 import io.kvorum.snapshot.s3.ObjectMetadata;
@@ -108,8 +107,7 @@ final class ServerBucket {
         return work(request, (bucket, options) -> {
             List<BucketSnapshot> deleted = new ArrayList<>();
             for (BucketSnapshot each : bucket.list()) {
-                if (names.contains(each.name().text())
-                        && bucket.delete(each.name(), SnapshotService.DELETE)) {
+                if (names.contains(each.name().text()) && bucket.delete(each.name(), SnapshotService.DELETE)) {
                     deleted.add(each);
                 }
             }
@@ -121,7 +119,8 @@ final class ServerBucket {
         return work(
                 request,
                 (bucket, options) -> bucket.prune(
-                        new Retention(prefix, node, options.retention().orElse(keep)).orderedBy(SnapshotService.PRUNE)));
+                        new Retention(prefix, node, options.retention().orElse(keep))
+                                .orderedBy(SnapshotService.PRUNE)));
     }
 
     private Result work(BucketRequest request, BiFunction<S3Bucket, S3Options, List<BucketSnapshot>> work) {

@@ -123,7 +123,8 @@ public final class SnapshotEndpoint implements Endpoint {
                 directory,
                 Optional.ofNullable(request.compress()),
                 retention(request),
-                bucket(request), false);
+                bucket(request),
+                false);
         SnapshotService.Saved saved = service.save(wanted, progress);
         return result(saved.snapshot(), saved.deleted(), saved.bucket());
     }

@@ -15,4 +15,5 @@ public record SnapshotRequest(
         Optional<Path> directory,
         Optional<Boolean> isCompressed,
         Optional<Integer> retention,
-        BucketRequest bucket, boolean isAutomatic) {}
+        BucketRequest bucket,
+        boolean isAutomatic) {}

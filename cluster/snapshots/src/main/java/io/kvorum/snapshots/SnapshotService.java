@@ -1,10 +1,9 @@
 package io.kvorum.snapshots;
 
-import java.io.File;
-import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.apimachinery.type.BuiltInCatalogue;
 import io.kvorum.files.DataMount;
 import io.kvorum.model.linux.DiskSpace;
+import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.catalogue.Retention;
 import io.kvorum.snapshot.catalogue.SaveInProgress;
@@ -14,6 +13,7 @@ import io.kvorum.snapshot.catalogue.SavedSnapshot;
 import io.kvorum.snapshot.catalogue.SnapshotCatalogue;
 import io.kvorum.snapshot.catalogue.SnapshotName;
 import io.kvorum.snapshots.SnapshotMessages.RestoreResult;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -191,7 +191,8 @@ public final class SnapshotService implements AutoCloseable {
         SavedSnapshot saved = local.snapshot();
         // The server's --etcd-s3-retention does not limit on-demand snapshots.
         Optional<Retention> inBucket = Optional.of(retention(request, saved))
-                .filter(_ -> request.retention().isPresent() || request.bucket().options().hasRetention());
+                .filter(_ -> request.retention().isPresent()
+                        || request.bucket().options().hasRetention());
         ServerBucket.Result result = IdlePriorityThread.call(
                 "snapshot-upload", () -> uploads.upload(saved, request.bucket(), inBucket, progress));
         return new Saved(saved, local.deleted(), result);

@@ -34,7 +34,12 @@ final class SnapshotUploads implements AutoCloseable {
     /** The last snapshot whose failure was reported, so that retries record no further Events. Guarded by the lock. */
     private @Nullable SnapshotName reported;
 
-    SnapshotUploads(SnapshotSettings settings, String node, ServerBucket bucket, SnapshotObserver observer, SnapshotGrace grace) {
+    SnapshotUploads(
+            SnapshotSettings settings,
+            String node,
+            ServerBucket bucket,
+            SnapshotObserver observer,
+            SnapshotGrace grace) {
         this.grace = grace;
         this.settings = settings;
         this.node = node;
@@ -64,7 +69,8 @@ final class SnapshotUploads implements AutoCloseable {
     }
 
     /** Uploads a snapshot that was just saved, and returns the snapshots that this displaced from S3. */
-    ServerBucket.Result upload(SavedSnapshot saved, BucketRequest request, Optional<Retention> retention, SaveProgress progress) {
+    ServerBucket.Result upload(
+            SavedSnapshot saved, BucketRequest request, Optional<Retention> retention, SaveProgress progress) {
         if (!request.isWanted().orElse(settings.isForS3())) {
             return ServerBucket.Result.NONE;
         }
@@ -109,7 +115,10 @@ final class SnapshotUploads implements AutoCloseable {
                         Duration.ZERO);
                 return ServerBucket.Result.NONE;
             }
-            Optional<Retention> retention = saved.name().prefixOn(node).flatMap(this::retention).map(rule -> rule.with(grace.at(saved.createdAt())));
+            Optional<Retention> retention = saved.name()
+                    .prefixOn(node)
+                    .flatMap(this::retention)
+                    .map(rule -> rule.with(grace.at(saved.createdAt())));
             return copy(saved, BucketRequest.AS_SET, retention, (_, _) -> {});
         } finally {
             uploading.unlock();

@@ -166,14 +166,23 @@ class SnapshotReconciliationTest implements SnapshotObserver {
         s3Retention = "2";
         service = service(true);
         for (int count = 0; count < 12; count++) {
-            service.save(new SnapshotRequest("on-demand", Optional.empty(), Optional.empty(), Optional.empty(), BucketRequest.AS_SET, false), (_, _) -> {});
+            service.save(
+                    new SnapshotRequest(
+                            "on-demand",
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            BucketRequest.AS_SET,
+                            false),
+                    (_, _) -> {});
         }
 
         assertThat(names()).hasSize(12);
         assertThat(bucket.objects).hasSize(12);
         var catalogue = new SnapshotCatalogue(service.settings().directory());
         service.rejectNearPressure(catalogue, 70, 1000);
-        assertThatThrownBy(() -> service.rejectNearPressure(catalogue, 69, 1000)).hasMessageContaining("12 on-demand snapshots");
+        assertThatThrownBy(() -> service.rejectNearPressure(catalogue, 69, 1000))
+                .hasMessageContaining("12 on-demand snapshots");
         assertThat(service.prune("on-demand", 9, Optional.empty())).hasSize(3);
         service.rejectNearPressure(catalogue, 0, 1000);
     }
@@ -338,7 +347,9 @@ class SnapshotReconciliationTest implements SnapshotObserver {
                 true,
                 false,
                 isForS3,
-                s3Retention.isEmpty() ? bucket.options() : bucket.options().under(S3Options.of(Map.of("retention", s3Retention))),
+                s3Retention.isEmpty()
+                        ? bucket.options()
+                        : bucket.options().under(S3Options.of(Map.of("retention", s3Retention))),
                 server,
                 Duration.ZERO);
         return new SnapshotService(

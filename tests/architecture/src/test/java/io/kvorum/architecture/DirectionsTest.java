@@ -171,6 +171,7 @@ class DirectionsTest {
                         "raft",
                         "jraft",
                         "store",
+                        "engine",
                         "snapshot",
                         "sql",
                         "externaletcd",

@@ -1,9 +1,9 @@
 package io.kvorum.s3proof;
 
-import io.kvorum.nodestate.replaced.Grounds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.catalogue.Retention;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
@@ -141,8 +141,10 @@ class S3BucketTest {
     void deletingAMissingSnapshotIsReported() throws IOException {
         bucket.upload(snapshot("on-demand-h1-7", 10), done -> {});
 
-        assertThat(bucket.delete(new SnapshotName("on-demand-h1-7"), new Grounds.Command("delete"))).isTrue();
-        assertThat(bucket.delete(new SnapshotName("on-demand-h1-7"), new Grounds.Command("delete"))).isFalse();
+        assertThat(bucket.delete(new SnapshotName("on-demand-h1-7"), new Grounds.Command("delete")))
+                .isTrue();
+        assertThat(bucket.delete(new SnapshotName("on-demand-h1-7"), new Grounds.Command("delete")))
+                .isFalse();
     }
 
     @Test

@@ -39,8 +39,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
     @Option(
             names = {"--snapshot-retention", "--etcd-snapshot-retention"},
             paramLabel = "COUNT",
-            description =
-                    "Number of snapshots with this prefix to keep (default: all).")
+            description = "Number of snapshots with this prefix to keep (default: all).")
     private @Nullable Integer retention;
 
     @Option(

@@ -61,7 +61,7 @@ final class MemberRecovery {
             if (history.hasServed()) {
                 return rejoin(damage == null ? guard.missingData(history) : String.valueOf(damage.getMessage()));
             }
-            directory.setAsideDamaged(); // left by an interrupted first start or join
+            guard.setAsideDamagedMember(); // left by an interrupted first start or join
         }
         return switch (StoreOrigin.of(server, config.cluster().joins())) {
             case CLUSTER -> new Start(StoreOrigin.CLUSTER, prepareJoin(config.joinSettings()));
@@ -80,7 +80,7 @@ final class MemberRecovery {
         }
         ServerJoin join = prepareJoin(awaitHealthyPeers(problem));
         LOG.atWarn().addKeyValue("reason", problem).log("this server's etcd data is lost, rejoining as a new member");
-        directory.setAsideDamaged();
+        guard.setAsideDamagedMember();
         return new Start(StoreOrigin.CLUSTER, join);
     }
 

@@ -3,6 +3,8 @@ package io.kvorum.server.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.certificates.revocation.RevocationRecord;
+import io.kvorum.certificates.revocation.StoredRevocations;
 import io.kvorum.controlplane.EmbeddedStoreStartup;
 import io.kvorum.datastore.DatastoreMigration;
 import io.kvorum.datastore.MigrationRequest;
@@ -48,6 +50,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class DatastoreMigrationTest {
@@ -145,6 +149,39 @@ class DatastoreMigrationTest {
         try (EmbeddedStore store = embedded()) {
             var after = store.range(new Operation.Range(KeyRange.all()), Consistency.LINEARIZABLE);
             assertThat(after.answer().items()).isEqualTo(before);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoreRecordsTheRevocationsOfTheReplacedDatastore(boolean isEtcd) {
+        Path snapshot = directory.resolve("snapshot");
+        try (SqlStore store =
+                SqlStore.open(Datastore.defaultIn(directory.resolve("server")), SqlSettings.DEFAULT, CLOCK)) {
+            SnapshotWriter.write(snapshot, new DatabaseContent(store, 0, directory));
+            put(store, "/kvorum/revoked-nodes/till", "{}");
+        }
+        if (isEtcd) {
+            move(() -> {});
+            directories(() -> {}).allowReset();
+        }
+
+        reset("--cluster-reset-restore-path=" + snapshot);
+
+        assertThat(new RevocationRecord(directory.resolve("server")).merge(new StoredRevocations()))
+                .containsOnlyKeys("till");
+    }
+
+    @Test
+    void migrationKeepsTheFileOfAnEarlierOne() throws IOException {
+        Files.writeString(file.resolveSibling("state.db.migrated"), "earlier");
+
+        move(() -> {});
+
+        try (Stream<Path> files = Files.list(file.resolveSibling(""))) {
+            assertThat(files.filter(each -> each.toString().contains(".migrated.old-")))
+                    .singleElement()
+                    .satisfies(earlier -> assertThat(earlier).hasContent("earlier"));
         }
     }
 

@@ -3,7 +3,6 @@ package io.kvorum.server.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kvorum.datastore.EtcdDirectory;
 import io.kvorum.datastore.StoreGuard;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
@@ -16,6 +15,7 @@ import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.PeerProbe;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.nodestate.replaced.ReplacedData;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.ServerToken;
@@ -40,6 +40,7 @@ import io.kvorum.supervisor.Supervisor;
 import io.kvorum.supervisor.SupervisorParts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -122,7 +123,7 @@ class MemberRecoveryTest {
     }
 
     @Test
-    void damagedFilesStayUntilAMajorityIsRunning() throws InterruptedException {
+    void damagedFilesStayUntilAMajorityIsRunning() throws Exception {
         served(startPeer(2, 3));
         var waits = new AtomicInteger();
 
@@ -138,7 +139,7 @@ class MemberRecoveryTest {
 
         assertThat(waits).hasPositiveValue();
         assertThat(start.origin()).isEqualTo(StoreOrigin.CLUSTER);
-        assertThat(server.resolve("db/etcd-damaged-1/member/wal/log")).hasContent("entries");
+        assertThat(keptLogs().getFirst()).hasContent("entries");
     }
 
     @Test
@@ -162,15 +163,22 @@ class MemberRecoveryTest {
     }
 
     @Test
-    void onlyTheLastTwoCopiesAreKept() throws IOException {
+    void everyDamagedMemberIsKeptForTheGracePeriod() throws IOException {
+        write("db/etcd-damaged-1/member/wal/log", "of an earlier release");
         for (int copy = 1; copy <= 3; copy++) {
             write("db/etcd/member/wal/log", "entries");
-            new EtcdDirectory(server).setAsideDamaged();
-            write("db/etcd/name", "left by a power loss");
-            new EtcdDirectory(server).setAsideDamaged();
+            config().storeGuard(InstantSource.system()).setAsideDamagedMember();
         }
 
-        assertThat(Directories.names(server.resolve("db"))).containsExactly("etcd", "etcd-damaged-2", "etcd-damaged-3");
+        assertThat(keptLogs()).hasSize(4).allMatch(Files::exists);
+        assertThat(Directories.names(server.resolve("db"))).containsExactly(".replaced", "etcd");
+    }
+
+    private List<Path> keptLogs() throws IOException {
+        return new ReplacedData(server.resolveSibling(""), InstantSource.system())
+                .list().stream()
+                        .map(entry -> entry.path().resolve("member/wal/log"))
+                        .toList();
     }
 
     private void served(String peer) {

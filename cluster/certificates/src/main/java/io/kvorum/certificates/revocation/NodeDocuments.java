@@ -13,26 +13,27 @@ import io.kvorum.supervisor.RequestRejected;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** One JSON document per node name in the datastore. The keys are outside the Kubernetes API, so no role grants access to them. Thread-safe. */
-record NodeDocuments(Store store, String prefix) {
+record NodeDocuments(Store store, String prefix, Function<KeyValue, ObjectNode> parser) {
     Optional<ObjectNode> find(String node) {
-        return read(Key.of(prefix + node), Consistency.LINEARIZABLE).map(NodeDocuments::parse);
+        return read(Key.of(prefix + node), Consistency.LINEARIZABLE).map(parser);
     }
 
     /** Reads the local replica, which needs no quorum. */
     Optional<ObjectNode> peek(String node) {
-        return read(Key.of(prefix + node), Consistency.SERIALIZABLE).map(NodeDocuments::parse);
+        return read(Key.of(prefix + node), Consistency.SERIALIZABLE).map(parser);
     }
 
     /** Creates or changes the node's document, and returns the result. */
     ObjectNode update(String node, Consumer<ObjectNode> change) {
         Key key = Key.of(prefix + node);
         Optional<KeyValue> stored = read(key, Consistency.LINEARIZABLE);
-        ObjectNode document = stored.map(NodeDocuments::parse).orElseGet(JsonMapper.shared()::createObjectNode);
+        ObjectNode document = stored.map(parser).orElseGet(JsonMapper.shared()::createObjectNode);
         change.accept(document);
         var write = new Operation.Txn(
                 List.of(Compare.isModifiedAt(key, stored.map(KeyValue::modified).orElse(Revision.ZERO))),

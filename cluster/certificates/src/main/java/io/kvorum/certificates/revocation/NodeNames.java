@@ -33,7 +33,7 @@ public final class NodeNames implements NameHolders {
 
     /** @param enforceEverywhere returns when all reachable servers enforce the stored revocations */
     NodeNames(Store store, ClusterApi cluster, NodeRevoker revoker, RevokedNodes revoked, Runnable enforceEverywhere) {
-        this.holders = new NodeDocuments(store, PREFIX);
+        this.holders = new NodeDocuments(store, PREFIX, NodeDocuments::parse);
         this.cluster = cluster;
         this.passwords = new NodePasswords(cluster);
         this.revoker = revoker;
@@ -113,6 +113,14 @@ public final class NodeNames implements NameHolders {
             if (!passwords.create(node, hash, "")) {
                 throw new IOException("another host has registered a password for node " + node);
             }
+        }
+    }
+
+    /** Keeps the password of a restored holder from passing for that of the current one. */
+    void forgetHolder(String node) {
+        Optional<ObjectNode> restored = holders.find(node);
+        if (restored.isPresent()) {
+            replace(node, restored, holder("", false));
         }
     }
 

@@ -27,6 +27,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -54,6 +55,7 @@ public final class NodeRevocations implements ServerComponent {
     private final RevocationFilter filter;
     private final NodeRevoker revoker;
     private final NodeNames names;
+    private final RevocationMerge merge;
     private final Supplier<SSLContext> tls;
     private final BackgroundTask task = BackgroundTask.named("node-revocations")
             .continuously()
@@ -65,13 +67,14 @@ public final class NodeRevocations implements ServerComponent {
     private @Nullable HttpsServer listener;
 
     /**
-     * Loads the revocations from the local replica, so that they apply to the first request.
+     * Loads the revocations from the local replica and the host's record, so that they apply to the first request.
      *
      * @param readableSecrets maps the Secrets that a node can read to the user that can read them
      * @param tls authenticates to the other servers
      */
     public NodeRevocations(
             Store store,
+            RevocationRecord record,
             ClusterMembership membership,
             ClusterApi cluster,
             RevokedNodes revoked,
@@ -79,13 +82,13 @@ public final class NodeRevocations implements ServerComponent {
             NodeCopies copies,
             Supplier<SSLContext> tls) {
         this.store = store;
-        this.records = new RevocationStore(store);
+        this.records = new RevocationStore(store, record);
         this.membership = membership;
         this.revoked = revoked;
         this.filter = new RevocationFilter(revoked);
-        this.revoker =
-                new NodeRevoker(records.documents(), cluster, membership, readableSecrets, copies, this::catchUp);
+        this.revoker = new NodeRevoker(records, cluster, membership, readableSecrets, copies, this::catchUp);
         this.names = new NodeNames(store, cluster, revoker, revoked, this::enforceEverywhere);
+        this.merge = new RevocationMerge(records, revoker, names);
         this.tls = tls;
         load(store.status().revision());
     }
@@ -160,13 +163,16 @@ public final class NodeRevocations implements ServerComponent {
 
     private void follow() throws InterruptedException {
         Revision start = store.status().revision();
-        load(start);
+        boolean isIdentified = load(start);
         try (WatchStream changes = records.watchAfter(start)) {
             while (!task.isClosed()) {
                 task.progressed();
-                task.idle(() -> changes.next(WATCH_TIMEOUT))
+                Optional<Revision> changed = task.idle(() -> changes.next(WATCH_TIMEOUT))
                         .filter(batch -> !batch.events().isEmpty())
-                        .ifPresent(batch -> load(batch.upTo()));
+                        .map(batch -> batch.upTo());
+                if (changed.isPresent() || !isIdentified) {
+                    isIdentified = load(changed.orElseGet(() -> store.status().revision()));
+                }
             }
         }
     }
@@ -191,16 +197,22 @@ public final class NodeRevocations implements ServerComponent {
         load(store.readBarrier());
     }
 
-    private void load(Revision at) {
-        apply(at, records.readAll(at));
+    /** Returns false if the replica does not show its cluster, as when it has just joined. */
+    private boolean load(Revision at) {
+        StoredRevocations stored = StoredRevocations.in(store, at);
+        apply(at, stored, records.record().merge(stored));
+        return !stored.cluster().isEmpty();
     }
 
-    private synchronized void apply(Revision at, Map<String, RevokedNodes.Revocation> all) {
+    private synchronized void apply(Revision at, StoredRevocations stored, Map<String, ObjectNode> latest) {
+        if (listener != null) { // The API is ready.
+            merge.check(stored.documents(), latest);
+        }
         if (at.isBefore(loaded)) {
             return;
         }
         loaded = at;
-        List<String> changed = revoked.replace(all);
+        List<String> changed = revoked.replace(RevocationStore.revocations(latest));
         if (listener != null && !changed.isEmpty()) {
             listener.closeConnections(connection -> filter.mustClose(connection, changed));
         }
@@ -209,5 +221,6 @@ public final class NodeRevocations implements ServerComponent {
     @Override
     public void close() {
         task.cancel();
+        merge.close();
     }
 }

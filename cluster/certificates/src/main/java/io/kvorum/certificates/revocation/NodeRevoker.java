@@ -27,7 +27,7 @@ final class NodeRevoker {
     /** Keeps a revocation below the datastore's size limit. */
     private static final int MAX_SECRETS = 2000;
 
-    private final NodeDocuments records;
+    private final RevocationStore records;
     private final ClusterApi cluster;
     private final NodePasswords passwords;
     private final ClusterMembership membership;
@@ -37,7 +37,7 @@ final class NodeRevoker {
 
     /** @param enforce returns when this server enforces the stored revocations */
     NodeRevoker(
-            NodeDocuments records,
+            RevocationStore records,
             ClusterApi cluster,
             ClusterMembership membership,
             Function<String, SortedMap<String, String>> readableSecrets,
@@ -95,6 +95,25 @@ final class NodeRevoker {
         if (!pods.isEmpty()) {
             records.update(node, document -> addPods(document, pods));
             enforceEverywhere.run();
+        }
+        deleteObjects(node, pods);
+    }
+
+    /** Deletes what a restore has brought back of a revoked host, including the bootstrap token with which it had joined. */
+    void removeRestoredHost(String node) throws IOException {
+        List<JsonNode> pods = pods(node);
+        ObjectNode stored = records.amend(node, document -> {
+            ArrayNode uids = document.withArrayProperty(RevocationStore.POD_UIDS);
+            List<JsonNode> known = uids.valueStream().toList();
+            pods.stream()
+                    .map(pod -> pod.path("uid"))
+                    .filter(uid -> !known.contains(uid))
+                    .forEach(uids::add);
+        });
+        enforce.run();
+        String token = stored.path(RevocationStore.JOIN_TOKEN).asString("");
+        if (token.matches("bootstrap:[a-z0-9]{6}")) {
+            cluster.delete("/api/v1/namespaces/kube-system/secrets/" + token.replace(":", "-token-"));
         }
         deleteObjects(node, pods);
     }

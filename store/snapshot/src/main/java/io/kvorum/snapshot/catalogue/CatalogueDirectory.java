@@ -1,9 +1,9 @@
 package io.kvorum.snapshot.catalogue;
 
-import io.kvorum.nodestate.replaced.Erasure;
-import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
+import io.kvorum.nodestate.replaced.Erasure;
+import io.kvorum.nodestate.replaced.Grounds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

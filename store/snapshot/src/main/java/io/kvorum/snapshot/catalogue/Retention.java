@@ -1,16 +1,16 @@
 package io.kvorum.snapshot.catalogue;
 
-import java.util.stream.Collectors;
-import java.util.function.BiConsumer;
-import java.util.Map;
 import io.kvorum.nodestate.replaced.Grounds;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Selects the snapshots to delete among those that one node saved under one name.

@@ -1,7 +1,7 @@
 package io.kvorum.snapshot.catalogue;
 
-import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.files.Directories;
+import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.snapshot.SnapshotContent;
 import io.kvorum.snapshot.SnapshotFile;
 import io.kvorum.snapshot.SnapshotStatus;
@@ -200,7 +200,8 @@ public final class SnapshotCatalogue {
     public List<SavedSnapshot> prune(Retention retention) {
         List<SavedSnapshot> all = list();
         verified.keySet().retainAll(Set.copyOf(all));
-        return retention.erase(path.toString(), retention.expired(all, SavedSnapshot::data, this::isStillIntact), this::delete);
+        return retention.erase(
+                path.toString(), retention.expired(all, SavedSnapshot::data, this::isStillIntact), this::delete);
     }
 
     private boolean isStillIntact(SavedSnapshot snapshot) {

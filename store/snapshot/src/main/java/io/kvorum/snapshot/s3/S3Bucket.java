@@ -1,8 +1,8 @@
 package io.kvorum.snapshot.s3;
 
+import io.kvorum.files.AtomicFile;
 import io.kvorum.nodestate.replaced.Erasure;
 import io.kvorum.nodestate.replaced.Grounds;
-import io.kvorum.files.AtomicFile;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.catalogue.Retention;
 import io.kvorum.snapshot.catalogue.SavedSnapshot;
@@ -76,7 +76,7 @@ public final class S3Bucket implements AutoCloseable {
             try {
                 verify(snapshot, tag, deadline);
             } catch (BucketFailure damaged) {
-                discard(name, damaged);
+                discard(snapshot, damaged);
                 throw damaged;
             }
             return new BucketSnapshot(name, settings, snapshot.sizeBytes(), snapshot.createdAt(), "")
@@ -85,9 +85,9 @@ public final class S3Bucket implements AutoCloseable {
     }
 
     /** Deletes a damaged upload, which would otherwise count towards the retention and be selected for a restore. */
-    private void discard(SnapshotName name, BucketFailure damaged) {
+    private void discard(SavedSnapshot snapshot, BucketFailure damaged) {
         try {
-            delete(name);
+            delete(snapshot.name(), new Grounds.OtherCopy(snapshot.file().toString()));
         } catch (BucketFailure e) {
             damaged.addSuppressed(e);
         }
@@ -185,10 +185,10 @@ public final class S3Bucket implements AutoCloseable {
                 return false;
             }
             Erasure.erase("snapshot %s in %s".formatted(name, location()), grounds, () -> {
-            for (String key : List.of(settings.place().prefix() + K3S_METADATA + name.text(), key(name))) {
-                client.deleteObject(
-                        request -> request.bucket(bucket()).key(key).overrideConfiguration(deadline::limit));
-            }
+                for (String key : List.of(settings.place().prefix() + K3S_METADATA + name.text(), key(name))) {
+                    client.deleteObject(
+                            request -> request.bucket(bucket()).key(key).overrideConfiguration(deadline::limit));
+                }
             });
             return true;
         });

@@ -1,9 +1,9 @@
 package io.kvorum.snapshot.catalogue;
 
-import io.kvorum.nodestate.replaced.Grounds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.snapshot.SnapshotContent;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import java.io.IOException;
@@ -180,8 +180,10 @@ class SnapshotCatalogueTest {
     void deletingAMissingSnapshotIsReported() {
         SavedSnapshot saved = save("etcd-snapshot", NOON, false);
 
-        assertThat(catalogue.delete(saved.name(), new Grounds.Command("delete"))).isTrue();
-        assertThat(catalogue.delete(saved.name(), new Grounds.Command("delete"))).isFalse();
+        assertThat(catalogue.delete(saved.name(), new Grounds.Command("delete")))
+                .isTrue();
+        assertThat(catalogue.delete(saved.name(), new Grounds.Command("delete")))
+                .isFalse();
     }
 
     @Test
