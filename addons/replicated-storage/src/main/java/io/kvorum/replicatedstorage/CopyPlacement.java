@@ -42,14 +42,19 @@ final class CopyPlacement {
     private final Set<Integer> numbers = new HashSet<>();
     private final SortedMap<String, Long> freeBytes = new TreeMap<>();
 
+/** The part of the free bytes that a node gets only by erasing kept data. */
+private final Map<String, Long> keptBytes = new HashMap<>();
+
     CopyPlacement(StorageContext context, ClassSettings settings, List<PersistentVolume> volumes) {
         this.context = context;
         this.settings = settings;
         for (Node node : context.nodes().all()) {
             if (obstacle(node).isEmpty()) {
                 StorageContext.storageOf(node)
-                        .ifPresent(storage ->
-                                freeBytes.put(node.getMetadata().getName(), storage.free(settings.volumeGroup())));
+                        .ifPresent(storage -> {
+freeBytes.put(node.getMetadata().getName(), storage.free(settings.volumeGroup()));
+keptBytes.put(node.getMetadata().getName(), storage.kept(settings.volumeGroup()));
+});
             }
         }
         for (PersistentVolume object : volumes) {
@@ -91,7 +96,7 @@ final class CopyPlacement {
                         "the cluster has the maximum of %d replicated volumes".formatted(numbers.size())));
     }
 
-    /** Prefers a node to which the pods can move: one with copies of their other volumes, and then one that accepts them. */
+    /** Prefers a node to which the pods can move: one with copies of their other volumes, then one that accepts them, and then the one with most unused space. */
     Optional<String> select(long bytes, List<Pod> pods, Collection<String> excluded) {
         Set<String> withSiblings = pods.stream()
                 .flatMap(pod -> PodClaims.of(pod).stream())
@@ -106,7 +111,7 @@ final class CopyPlacement {
                         .thenComparing(name -> context.node(name)
                                 .filter(node -> pods.stream().allMatch(pod -> accepts(node, pod.getSpec())))
                                 .isPresent())
-                        .thenComparingLong(this::freeBytes));
+                        .thenComparingLong(name -> freeBytes(name) - keptBytes.getOrDefault(name, 0L)));
     }
 
     /** Explains why nodes cannot take a copy. */

@@ -58,7 +58,7 @@ class CopyFailoverTest {
                 .addToAnnotations(
                         NodeStorage.ANNOTATION,
                         ReplicationJson.write(
-                                new NodeStorage("", new TreeMap<>(Map.of("", freeBytes)), List.of(), null)))
+                                new NodeStorage("", new TreeMap<>(Map.of("", freeBytes)), null, List.of(), null, null)))
                 .endMetadata()
                 .withNewSpec()
                 .withUnschedulable(name.equals("cordoned"))
@@ -104,6 +104,16 @@ class CopyFailoverTest {
 
         assertThat(after(minutes - 1, volume).replacement()).isNull();
         assertThat(after(1, volume).replacement().node()).isEqualTo("spare");
+    }
+
+    @Test
+    void anOwnerWhoseDiskHangsIsLostOnlyIfItsPeerCanTakeOver() {
+        var hung = new CopyReport(CopyReport.Activity.STOPPED, 0, "", CopyReport.NONE.results(), true);
+        ReplicatedVolume volume = volume("a", "spare", Copy.State.CURRENT).with("a".repeat(16), hung);
+
+        assertThat(after(0, volume).lostNode()).isEqualTo("a");
+        assertThat(after(9, volume.with("b".repeat(16), hung)).lostNode()).isEmpty();
+        assertThat(after(9, volume("a", "spare", Copy.State.STALE).with("a".repeat(16), hung)).lostNode()).isEmpty();
     }
 
     @Test

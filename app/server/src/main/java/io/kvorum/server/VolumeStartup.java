@@ -1,5 +1,7 @@
 package io.kvorum.server;
 
+import java.time.InstantSource;
+import io.kvorum.nodestate.replaced.ReplacedData;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.drbd.DrbdHost;
@@ -33,7 +35,7 @@ public final class VolumeStartup {
                 KubeletStartup.bundledPrograms(),
                 arbiter,
                 kubelet::findNode,
-                kubelet.volumeHost().roots(),
+                kubelet.volumeHost().roots(), new ReplacedData(config.paths().replicatedVolumes().resolveSibling(""), InstantSource.system()),
                 config.network()
                         .overlay()
                         .filter(flannel -> flannel.backend() == OverlayConfig.Backend.WIREGUARD)

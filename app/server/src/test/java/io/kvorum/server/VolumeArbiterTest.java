@@ -93,6 +93,17 @@ class VolumeArbiterTest {
     }
 
     @Test
+    void aCopyReportsAHungDiskWithoutItsRecordAndGetsTheVolumesDescription() throws Exception {
+        create("hung", Copy.State.CURRENT);
+        var report = new CopyReport(CopyReport.Activity.STOPPED, 0, "", CopyReport.NONE.results(), true);
+
+        Arbiter.Response response = send("hung", SECOND, null, null, report);
+
+        assertThat(read("hung").report(SECOND).diskHung()).isTrue();
+        assertThat(response.description()).contains("\"name\":\"hung\"", "creationTimestamp").doesNotContain(ReplicatedVolume.RECORD);
+    }
+
+    @Test
     void reportedSizeIsLimitedToTheRequestedOne() throws Exception {
         create("large", Copy.State.STALE);
         Arbiter.Response first = send("large", SECOND, null, null, null);

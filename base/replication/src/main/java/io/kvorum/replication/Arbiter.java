@@ -44,13 +44,13 @@ public interface Arbiter {
      *
      * @param volume null if it does not exist, or does not have this copy on the caller's node
      * @param secret authenticates the two copies to each other
+     * @param description the PersistentVolume as JSON, without the state of its copies; null if the server does not send it
      */
     record Response(
             boolean accepted,
             @Nullable ReplicatedVolume volume,
-            String secret,
-            @Nullable Signature signature) {
-        public static final Response NONE = new Response(false, null, "", null);
+            String secret, @Nullable Signature signature, @Nullable String description) {
+        public static final Response NONE = new Response(false, null, "", null, null);
 
         @Override
         public String toString() {

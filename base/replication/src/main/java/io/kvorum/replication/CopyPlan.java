@@ -30,7 +30,9 @@ public record CopyPlan(VolumeRecord record, VolumeSpec spec, Copy self, Set<Fact
     /** @param device null if the copy is not attached */
     public CopyStep next(@Nullable DeviceState device) {
         if (record.isRecovering()) {
-            return CopyStep.WAIT;
+            return spec.deleting() && device != null && device.primary() && !device.frozen() && !has(Fact.BUSY)
+                    ? CopyStep.of(Action.RELEASE)
+                    : CopyStep.WAIT;
         }
         if (device == null) {
             return whileDetached();
@@ -55,6 +57,23 @@ public record CopyPlan(VolumeRecord record, VolumeSpec spec, Copy self, Set<Fact
             return asPeer(device);
         }
         return device.primary() ? asPrimary(device) : asSecondaryOwner(device);
+    }
+
+    /**
+     * Returns true if the volume is deleted, and this copy gets no more writes. The owner first unmounts the file system, which writes
+     * its cache. A current peer waits for the owner, because it would not know otherwise whether it has missed those writes.
+     *
+     * @param device null if the copy is not attached
+     */
+    public boolean isFinal(@Nullable DeviceState device) {
+        if (!spec.deleting() || device == null) {
+            return spec.deleting();
+        }
+        boolean awaitsOwner = !isOwner()
+                && self.isCurrent()
+                && !record.isRecovering()
+                && record.owner().state() != State.DELETED;
+        return !device.primary() && !(device.isConnected() && device.peerPrimary()) && !awaitsOwner;
     }
 
     public boolean isOwner() {
@@ -140,6 +159,9 @@ public record CopyPlan(VolumeRecord record, VolumeSpec spec, Copy self, Set<Fact
     }
 
     private CopyStep forFileSystem() {
+        if (spec.deleting()) {
+            return CopyStep.of(Action.RELEASE);
+        }
         if (!record.formatted()) {
             return has(Fact.HAS_FORMATTED)
                     ? CopyStep.of(Transition.FORMATTED)

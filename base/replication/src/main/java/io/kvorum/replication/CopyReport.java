@@ -1,5 +1,6 @@
 package io.kvorum.replication;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Objects;
 
 /**
@@ -7,8 +8,9 @@ import java.util.Objects;
  *
  * @param percent the progress of a resynchronization or verification
  * @param problem empty for none
+ * @param diskHung true while its disk completes no request
  */
-public record CopyReport(Activity activity, int percent, String problem, Results results) {
+public record CopyReport(Activity activity, int percent, String problem, Results results, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean diskHung) {
     public static final CopyReport NONE = new CopyReport(Activity.STOPPED, 0, "", new Results(0, 0, 0, false));
     private static final int MAX_PROBLEM_LENGTH = 300;
 
@@ -46,6 +48,10 @@ public record CopyReport(Activity activity, int percent, String problem, Results
                 ? Math.clamp(percent, 0, 100)
                 : 0;
         problem = printable(problem);
+    }
+
+    public CopyReport(Activity activity, int percent, String problem, Results results) {
+        this(activity, percent, problem, results, false);
     }
 
     public boolean isMounted() {

@@ -26,6 +26,6 @@ public enum Transition {
     FORMATTED,
     /** The owner retires the peer for the replacement in the {@link VolumeSpec}. */
     REPLACE,
-    /** The copy's storage is deleted. */
+    /** The copy's storage is set aside or erased. */
     FORGET
 }

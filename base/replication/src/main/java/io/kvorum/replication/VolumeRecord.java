@@ -66,6 +66,11 @@ public record VolumeRecord(
         return !unconfirmed.isEmpty();
     }
 
+    /** Returns true if only transitions led from the earlier record to this one, so that no acknowledged write was given up. */
+    public boolean continues(VolumeRecord earlier) {
+        return epoch >= earlier.epoch && epoch - earlier.epoch < EPOCH_JUMP;
+    }
+
     /**
      * Returns the next record, or empty if the request is rejected.
      *

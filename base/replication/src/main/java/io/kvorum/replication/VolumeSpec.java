@@ -36,7 +36,7 @@ public record VolumeSpec(
      * The desired moves. An empty string stands for none.
      *
      * @param podNode the node of all pods that use the volume
-     * @param lostNode an owner's node that has left the cluster, although its replication link may work
+     * @param lostNode an owner's node that has left the cluster or whose disk hangs, although its replication link may work
      * @param replaced the ID of the copy that the replacement is for
      */
     public record Placement(

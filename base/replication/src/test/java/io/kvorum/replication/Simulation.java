@@ -79,7 +79,27 @@ final class Simulation {
                 record.isRedundant() && hosts.stream().anyMatch(host -> host.device.mounted),
                 "the volume did not recover");
         check(hosts.stream().allMatch(host -> hasAllWrites(host.device)), "a recovered copy lacks a write");
+        delete();
         return accepted;
+    }
+
+    /** Deletes the volume while the owner has a write in its cache. In half of the runs, links fail and timeouts expire meanwhile. */
+    private void delete() {
+        spec = new VolumeSpec(spec.storage(), 1, spec.placement(), 0, "", true);
+        boolean isUndisturbed = random.nextBoolean();
+        int before = acknowledged.length();
+        for (int event = 0; event < 2000; event++) {
+            hasFaults = !isUndisturbed;
+            SimulatedDevice device = anyHost().device;
+            if (hasFaults && event < 100 && random.nextInt(30) == 0 && device.believesConnected()) {
+                device.loseLink(Link.CONNECTING);
+            }
+            progress(anyHost(), null);
+        }
+        List<Host> complete = hosts.stream().filter(host -> host.isKeptAsComplete).toList();
+        check(record.copies().stream().allMatch(copy -> copy.state() == Copy.State.DELETED), "a copy was not deleted");
+        check(!complete.isEmpty() && complete.stream().allMatch(host -> hasAllWrites(host.device)), "a kept copy lacks a write");
+        check(!isUndisturbed || (complete.size() == 2 && acknowledged.length() > before), "the cached write is not in both copies");
     }
 
     private Host anyHost() {
@@ -179,6 +199,8 @@ final class Simulation {
         private VolumeRecord stored = record;
         private CopyStep step;
         private boolean isCommitted;
+private boolean isKept;
+private boolean isKeptAsComplete;
         private int observedResynchronizations;
         private int notedResynchronizations;
 
@@ -215,7 +237,13 @@ final class Simulation {
             if (hasFaults && random.nextInt(3) == 0) {
                 facts.addAll(List.of(Fact.OWNER_TIMED_OUT, Fact.CONNECT_TIMED_OUT));
             }
-            step = new CopyPlan(stored, spec, stored.copy(copy.id()).orElseThrow(), facts).next(device.state());
+            var plan = new CopyPlan(stored, spec, stored.copy(copy.id()).orElseThrow(), facts);
+            if (plan.isFinal(device.state()) && !isKept) {
+                device.stop();
+                isKept = true;
+                isKeptAsComplete = plan.self().isCurrent();
+            }
+            step = isKept ? CopyStep.of(Transition.FORGET) : plan.next(device.state());
             isCommitted = step.transition() == null || (step.transition() == bypassed && !acknowledged.isEmpty());
             if (step.transition() == Transition.TAKE_OVER || step.transition() == Transition.ACQUIRE) {
                 device.flush();
@@ -249,7 +277,12 @@ final class Simulation {
                     lasting.add(Fact.HAS_FORMATTED);
                 }
                 case MOUNT -> device.mounted = device.primary;
-                case RELEASE -> device.release();
+                case RELEASE -> {
+if (spec.deleting()) {
+write(device);
+}
+device.release();
+}
                 case STOP -> device.stop();
             }
         }

@@ -27,7 +27,7 @@ class SimulationTest {
             }
         }
         assertThat(seen)
-                .containsAll(EnumSet.complementOf(EnumSet.of(Transition.LOSE, Transition.REPLACE, Transition.FORGET)));
+                .containsAll(EnumSet.complementOf(EnumSet.of(Transition.LOSE, Transition.REPLACE)));
     }
 
     @ParameterizedTest

@@ -46,7 +46,7 @@ record CopyRequest(Arbiter.Request request, VolumeKey key) {
                         Math.min(results.sizeBytes(), requestedBytes(volume)),
                         Math.min(results.verification(), volume.spec().verification()),
                         results.differingBytes(),
-                        results.filled()));
+                        results.filled()), report.diskHung());
     }
 
     private VolumeRecord recalled(VolumeRecord record) {

@@ -62,7 +62,7 @@ record VolumeAssessment(ReplicatedVolume volume, String claim, Function<String, 
         if (differing > 0) {
             problems.add(ProblemKind.VOLUME_COPIES_DIFFERED.of(
                     name,
-                    "The copies of volume %s differed in %d KiB; both now get the blocks of the mounted copy."
+                    "The copies of volume %s differed in %d KiB; both now get the blocks of the mounted copy, and the standby's node keeps its own for seven days."
                             .formatted(name, differing >> 10)));
         }
         return problems;

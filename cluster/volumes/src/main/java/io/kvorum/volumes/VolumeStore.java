@@ -1,5 +1,6 @@
 package io.kvorum.volumes;
 
+import io.kvorum.replication.Arbiter;
 import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.replication.ReplicationJson;
 import io.kvorum.supervisor.ClusterApi;
@@ -17,8 +18,12 @@ record VolumeStore(ClusterApi api, Supplier<History> history) {
 
     private static final int MAX_CONFLICTS = 10;
 
-    /** A volume as it was read, and as it is now. */
-    record Change(ReplicatedVolume before, ReplicatedVolume after) {}
+    /**
+     * A volume as it was read, and as it is now.
+     *
+     * @param description see {@link Arbiter.Response#description}
+     */
+    record Change(ReplicatedVolume before, ReplicatedVolume after, String description) {}
 
     List<ReplicatedVolume> list() throws IOException {
         return api.find(VOLUMES + "?labelSelector=" + ReplicatedVolume.PROVISIONER).stream()
@@ -32,7 +37,7 @@ record VolumeStore(ClusterApi api, Supplier<History> history) {
         for (int attempt = 0; attempt < MAX_CONFLICTS; attempt++) {
             Optional<ObjectNode> object = api.find(VOLUMES + "/" + name);
             Optional<Change> result =
-                    object.flatMap(this::read).map(before -> new Change(before, change.apply(before)));
+                    object.flatMap(this::read).map(before -> new Change(before, change.apply(before), describe(object.orElseThrow())));
             if (result.isEmpty()
                     || result.get().after().equals(result.get().before())
                     || write(object.orElseThrow(), result.get().after())) {
@@ -49,6 +54,14 @@ record VolumeStore(ClusterApi api, Supplier<History> history) {
                                 .orElse(volume.record().epoch() == 1)
                         ? volume
                         : volume.with(volume.record().restored()));
+    }
+
+    private static String describe(ObjectNode object) {
+        ObjectNode copy = object.deepCopy();
+        copy.remove("status");
+        copy.withObject("/metadata").remove(List.of("managedFields", "resourceVersion", "finalizers", "deletionTimestamp", "deletionGracePeriodSeconds"));
+        copy.withObject("/metadata/annotations").remove(List.of(ReplicatedVolume.RECORD, ReplicatedVolume.SPEC, ReplicatedVolume.REPORTS, ReplicatedVolume.STAMP, ReplicatedVolume.VERIFY, "kubectl.kubernetes.io/last-applied-configuration"));
+        return copy.toString();
     }
 
     private boolean write(ObjectNode object, ReplicatedVolume volume) throws IOException {

@@ -1,5 +1,12 @@
 package io.kvorum.drbd;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.time.Duration;
+import io.kvorum.process.CommandFailed;
+import io.kvorum.process.Command;
+import io.kvorum.nodestate.replaced.Erasure;
+import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
 import java.io.IOException;
@@ -12,14 +19,21 @@ import java.util.Optional;
 
 /** Preallocated files on loop devices. One thread at a time. */
 record BackingFiles(Path directory) implements BackingStorage {
-    private static final Path BLOCK = Path.of("/sys/block");
+    private static final Logger LOG = LoggerFactory.getLogger(BackingFiles.class);
+private static final Duration TRIM_LIMIT = Duration.ofMinutes(4);
+private static final Path BLOCK = Path.of("/sys/block");
 
     /** Leaves a tenth of the disk, so that the kubelet evicts no pods. On a copy-on-write file system, preallocation reserves nothing. */
     static long freeBytes(Path directory) throws IOException {
+        return Math.max(0, headroomBytes(directory));
+    }
+
+    /** Like {@link #freeBytes}, but negative if less than a tenth is free. */
+    static long headroomBytes(Path directory) throws IOException {
         FileStore disk = Files.getFileStore(directory);
         return List.of("ext4", "xfs").contains(disk.type())
-                ? Math.max(0, disk.getUsableSpace() - disk.getTotalSpace() / 10)
-                : 0;
+                ? disk.getUsableSpace() - disk.getTotalSpace() / 10
+                : -disk.getTotalSpace();
     }
 
     @Override
@@ -30,7 +44,7 @@ record BackingFiles(Path directory) implements BackingStorage {
     @Override
     public void allocate(String part, long bytes) throws IOException {
         Path file = directory.resolve(part);
-        long missing = bytes - (exists(part) ? Files.size(file) : 0);
+        long missing = bytes - sizeBytes(part);
         if (missing > 0) {
             if (part.equals(DATA) && missing > freeBytes(directory)) {
                 throw new IOException("%d MiB more are needed in %s, which must keep 10 %% free"
@@ -39,12 +53,12 @@ record BackingFiles(Path directory) implements BackingStorage {
             HostPrograms.run("fallocate", "-l", bytes, file);
         }
         Directories.sync(file);
-        loopOf(part).ifPresent(loop -> HostPrograms.run("losetup", "--set-capacity", loop));
+        find(part).ifPresent(loop -> HostPrograms.run("losetup", "--set-capacity", loop));
     }
 
     @Override
     public Path open(String part) throws IOException {
-        Path loop = loopOf(part)
+        Path loop = find(part)
                 .orElseGet(() -> Path.of(
                         HostPrograms.run("losetup", "--find", "--show", "--direct-io=on", directory.resolve(part))));
         // A discard would free the preallocated space.
@@ -55,7 +69,7 @@ record BackingFiles(Path directory) implements BackingStorage {
 
     @Override
     public void close(String part) throws IOException {
-        loopOf(part).ifPresent(loop -> HostPrograms.run("losetup", "--detach", loop));
+        find(part).ifPresent(loop -> HostPrograms.run("losetup", "--detach", loop));
     }
 
     @Override
@@ -64,9 +78,38 @@ record BackingFiles(Path directory) implements BackingStorage {
     }
 
     @Override
-    public void delete(String part) throws IOException {
-        close(part);
-        Files.deleteIfExists(directory.resolve(part));
+    public long sizeBytes(String part) throws IOException {
+        return exists(part) ? Files.size(directory.resolve(part)) : 0;
+    }
+
+    @Override
+    public void deleteMetadata() throws IOException {
+        for (String part : List.of(METADATA, NEW_METADATA)) {
+            close(part);
+            if (Files.deleteIfExists(directory.resolve(part))) {
+                Directories.sync(directory);
+            }
+        }
+    }
+
+    @Override
+    public void eraseData(Grounds grounds) throws IOException {
+        close(DATA);
+        Erasure.erase(directory.resolve(DATA), grounds);
+    }
+
+    /** Replays the journal and frees the unused blocks, so that the image takes only the space of its files. A failure costs only space. */
+    @Override
+    public void prepareImage(Path copy) throws IOException {
+        close(DATA);
+        Path image = directory.resolve(DATA);
+        try {
+            // The lock excludes a check that has outlasted the previous process.
+            var _ = Command.of(TRIM_LIMIT, "flock", "--no-fork", image.toString(), "e2fsck", "-pf", "-E", "discard", image.toString()).run();
+        } catch (CommandFailed e) {
+            LOG.atDebug().setCause(e).log("failed to free the unused blocks of a copy");
+        }
+        Directories.sync(image);
     }
 
     @Override
@@ -74,7 +117,8 @@ record BackingFiles(Path directory) implements BackingStorage {
         return true;
     }
 
-    private Optional<Path> loopOf(String part) throws IOException {
+    @Override
+public Optional<Path> find(String part) throws IOException {
         String end = "/" + directory.getFileName() + "/" + part;
         return Directories.names(BLOCK).stream()
                 .filter(name -> name.startsWith("loop") && backingFile(name).endsWith(end))

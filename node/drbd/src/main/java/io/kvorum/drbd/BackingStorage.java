@@ -1,5 +1,7 @@
 package io.kvorum.drbd;
 
+import java.util.Optional;
+import io.kvorum.nodestate.replaced.Grounds;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -22,7 +24,19 @@ sealed interface BackingStorage permits BackingFiles, LogicalVolumes {
 
     void rename(String part, String name) throws IOException;
 
-    void delete(String part) throws IOException;
+    /** Returns the block device of a part that is open, without I/O. */
+    Optional<Path> find(String part) throws IOException;
+
+    /** Returns 0 if the part is missing. */
+    long sizeBytes(String part) throws IOException;
+
+    /** Deletes the complete and the new metadata. */
+    void deleteMetadata() throws IOException;
+
+    void eraseData(Grounds grounds) throws IOException;
+
+    /** Makes {@link #DATA} in the copy's directory lead to the file system, for use without DRBD. */
+    void prepareImage(Path copy) throws IOException;
 
     /** Returns true if allocated space reads as zeros, so that it needs no resynchronization. */
     boolean isZeroed();

@@ -80,6 +80,12 @@ record CopyDirectory(Path root, String volume, String id) {
         }
     }
 
+    /** Deletes the directory of a copy that has no data left. */
+    void deleteRecord() throws IOException {
+        Directories.delete(path());
+        Directories.sync(root);
+    }
+
     private Path file() {
         return path().resolve("record");
     }

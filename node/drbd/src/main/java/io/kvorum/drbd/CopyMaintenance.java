@@ -20,7 +20,8 @@ final class CopyMaintenance {
     private final DrbdHost host;
     private final DrbdDevice device;
     private final VolumeFileSystem fileSystem;
-    private final Operations operations;
+    private final CopyStorage storage;
+private final Operations operations;
     private long storageBytes;
     private long repairedNanos = System.nanoTime() - REPAIR_INTERVAL.toNanos();
     private volatile long fileSystemBytes;
@@ -33,7 +34,8 @@ final class CopyMaintenance {
 
     private record Verification(long id, long epoch) {}
 
-    CopyMaintenance(DrbdHost host, VolumeFileSystem fileSystem, Operations operations) {
+    CopyMaintenance(DrbdHost host, VolumeFileSystem fileSystem, CopyStorage storage, Operations operations) {
+this.storage = storage;
         this.host = host;
         this.device = fileSystem.device();
         this.fileSystem = fileSystem;
@@ -60,7 +62,10 @@ final class CopyMaintenance {
         if (device.sizeBytes() < size
                 && storageBytes < size
                 && status.state().isSynchronized()
-                && operations.run("expand", () -> device.enlargeStorage(size))) {
+                && operations.run("expand", () -> {
+storage.makeRoom(volume);
+device.enlargeStorage(size);
+})) {
             storageBytes = size;
         }
         if (!isMounted) {
@@ -119,6 +124,7 @@ final class CopyMaintenance {
         } else if (status.outOfSyncBytes() > 0
                 && completed.id() <= volume.lastVerification().verification()) {
             // The next connection copies the marked blocks from the owner, whose data the application has read.
+// The peer keeps its own first; see CopyStorage.keepDifferences.
             operations.run("disconnect", device::closeLink);
         } else if (isDue
                 && DeviceStatus.read().values().stream()

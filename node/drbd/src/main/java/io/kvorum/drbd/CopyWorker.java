@@ -36,6 +36,7 @@ final class CopyWorker implements AutoCloseable {
     private volatile Optional<ReplicatedVolume> known = Optional.empty();
     private volatile boolean isOrphan;
     private boolean isSettled;
+private boolean isPaused;
 
     CopyWorker(DrbdHost host, CopyDirectory directory) {
         this.host = host;
@@ -84,6 +85,11 @@ final class CopyWorker implements AutoCloseable {
             if (local.isPresent()) {
                 local.get().checkDevice();
             }
+            if (local.filter(LocalCopy::hasHungDisk).isPresent()) {
+                pause();
+                return;
+            }
+            isPaused = false;
             if (isOutdated.getAndSet(false)) {
                 records.refresh();
             }
@@ -101,9 +107,22 @@ final class CopyWorker implements AutoCloseable {
         }
     }
 
+    /** A copy with a hung disk only reports that. An owner thus cannot exclude its peer, and stays frozen when the peer takes over. */
+    private void pause() throws IOException {
+        isSettled = false;
+        isOutdated.set(true);
+        if (!isPaused) {
+            String problem = "its disk has completed no request for %d s".formatted(HungDisk.LIMIT.toSeconds());
+            CopyReport last = records.volume().or(records::stored).map(volume -> volume.report(directory.id())).orElse(CopyReport.NONE);
+            records.reportOnly(new CopyReport(CopyReport.Activity.STOPPED, 0, problem, last.results(), true));
+            isPaused = true;
+            LOG.atError().addKeyValue("volume", directory.volume()).log("the disk of a replicated volume hangs; check it");
+        }
+    }
+
     private boolean reconcile(ReplicatedVolume volume) throws IOException {
         Optional<Copy> self = volume.record().copy(directory.id());
-        if (self.isEmpty() || volume.spec().deleting()) {
+        if (self.isEmpty() || local(volume).isFinal(volume, self.get())) {
             retire(volume);
             return true;
         }
@@ -123,21 +142,10 @@ final class CopyWorker implements AutoCloseable {
     }
 
     private void retire(ReplicatedVolume volume) throws IOException {
-        VolumeRecord record = volume.record();
         local(volume).stop();
-        // A replacement on this node needs the space, and is added only while the owner works.
-        boolean isReplaced = !record.isRecovering()
-                && record.peer()
-                        .filter(peer -> peer.isCurrent() || peer.node().equals(host.node()))
-                        .isPresent();
-        if (isReplaced || volume.spec().deleting()) {
-            local(volume).deleteStorage();
-            Directories.delete(directory.path());
-            Directories.sync(directory.root());
-            if (records.request(Transition.FORGET)) {
-                LOG.atInfo().addKeyValue("volume", volume.name()).log("deleted a copy of a replicated volume");
-                task.cancel();
-            }
+        if (local(volume).storage().dispose(volume) && records.request(Transition.FORGET)) {
+            LOG.atInfo().addKeyValue("volume", volume.name()).log("removed a copy of a replicated volume");
+            task.cancel();
         }
     }
 
@@ -154,7 +162,7 @@ final class CopyWorker implements AutoCloseable {
         if (current == null) {
             var device = new DrbdDevice(
                     new HostPrograms(host.programs()), directory, volume.spec().storage());
-            current = new LocalCopy(host, records, new VolumeFileSystem(volume.name(), device), task::wake);
+            current = new LocalCopy(host, records, new VolumeFileSystem(volume.name(), device), new CopyStorage(host, directory, device, records), task::wake);
             copy = current;
         }
         return current;

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /**
  * A device's entry in {@code /proc/drbd}.
  *
- * @param hasIdleRequests true if open requests wait for neither the disk nor the peer
+ * @param hasIdleRequests true if open requests wait for neither the disk nor the peer; never with an {@linkplain DrbdModule#untestedVersion() untested module}
  */
 record DeviceStatus(DeviceState state, int percent, long outOfSyncBytes, boolean hasIdleRequests) {
     static final Path FILE = Path.of("/proc/drbd");
@@ -24,15 +24,21 @@ record DeviceStatus(DeviceState state, int percent, long outOfSyncBytes, boolean
 
     /** Returns the configured devices by minor number. */
     static Map<Integer, DeviceStatus> read() throws IOException {
+        return parse(text());
+    }
+
+    /** Returns the file's content; empty without the module. */
+    static String text() throws IOException {
         try {
-            return parse(Files.readString(FILE));
+            return Files.readString(FILE);
         } catch (NoSuchFileException _) {
-            return Map.of();
+            return "";
         }
     }
 
     static Map<Integer, DeviceStatus> parse(String text) {
-        Map<Integer, DeviceStatus> devices = new HashMap<>();
+        boolean hasKnownCounters = DrbdModule.untestedVersion(text).isEmpty();
+Map<Integer, DeviceStatus> devices = new HashMap<>();
         for (Matcher entry = ENTRY.matcher(text); entry.find(); ) {
             var state = new DeviceState(
                     link(entry.group(2)),
@@ -47,7 +53,7 @@ record DeviceStatus(DeviceState state, int percent, long outOfSyncBytes, boolean
                             state,
                             entry.group("percent") == null ? 0 : Integer.parseInt(entry.group("percent")),
                             Long.parseLong(entry.group("oos")) << 10,
-                            Long.parseLong(entry.group("open"))
+                            hasKnownCounters && Long.parseLong(entry.group("open"))
                                     > Long.parseLong(entry.group("local")) + Long.parseLong(entry.group("peer"))));
         }
         return devices;

@@ -1,5 +1,7 @@
 package io.kvorum.drbd;
 
+import java.time.Duration;
+import java.util.stream.Stream;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
 import io.kvorum.process.CommandFailed;
@@ -29,7 +31,10 @@ final class DrbdDevice {
 
     private static final long DATA_BYTES_PER_BITMAP_BYTE = 32_768;
 
-    private final HostPrograms programs;
+    /** The default of LVM. */
+private static final long EXTENT_BYTES = 4 << 20;
+
+private final HostPrograms programs;
     private final CopyDirectory copy;
     private final VolumeSpec.Storage settings;
     private final BackingStorage storage;
@@ -76,7 +81,7 @@ final class DrbdDevice {
 
     void create(long sizeBytes, boolean isOwner, boolean isInitial) throws IOException {
         storage.allocate(BackingStorage.DATA, sizeBytes);
-        storage.delete(BackingStorage.NEW_METADATA);
+        storage.deleteMetadata();
         storage.allocate(BackingStorage.NEW_METADATA, metadataBytes(sizeBytes));
         Path metadata = storage.open(BackingStorage.NEW_METADATA);
         boolean isBlank = isInitial && isZeroed();
@@ -255,6 +260,10 @@ final class DrbdDevice {
     /** Makes all further I/O fail. DRBD reports the frozen writes as successful, so their processes must have been killed. */
     void failAllWrites() throws IOException {
         disconnect();
+        // The kernel panics if a disk completes a request that a forced detach has aborted.
+        if (!HungDisk.responds(disks(), Duration.ofSeconds(10))) {
+            throw new IOException("the disk of %s does not complete its requests".formatted(path()));
+        }
         programs.drbdsetup("detach", minor, "--force");
         resume();
     }
@@ -268,10 +277,27 @@ final class DrbdDevice {
         Directories.delete(Files.move(runtime, removed, StandardCopyOption.ATOMIC_MOVE));
     }
 
-    void deleteStorage() throws IOException {
-        for (String part : List.of(BackingStorage.METADATA, BackingStorage.NEW_METADATA, BackingStorage.DATA)) {
-            storage.delete(part);
-        }
+    BackingStorage storage() {
+        return storage;
+    }
+
+    /** Returns the block devices below this one. */
+    List<Path> disks() throws IOException {
+        return Stream.concat(storage.find(BackingStorage.DATA).stream(), storage.find(BackingStorage.METADATA).stream()).toList();
+    }
+
+    /** Returns the space that the storage needs to reach this size. */
+    long missingBytes(long sizeBytes) throws IOException {
+        long metadata = Math.max(0, metadataBytes(sizeBytes) - storage.sizeBytes(BackingStorage.METADATA));
+        return Math.max(0, sizeBytes - storage.sizeBytes(BackingStorage.DATA)) + Math.ceilDiv(metadata, EXTENT_BYTES) * EXTENT_BYTES;
+    }
+
+    DifferingBlocks differingBlocks(long markedBytes) throws IOException {
+        Path data = storage.open(BackingStorage.DATA);
+        Path metadata = storage.open(BackingStorage.METADATA);
+        // DRBD's writes bypass the page cache of these devices.
+        HostPrograms.run("blockdev", "--flushbufs", data, metadata);
+        return DifferingBlocks.read(data, metadata, sizeBytes(), markedBytes);
     }
 
     /** DRBD marks all blocks beyond the known size as out of sync. */

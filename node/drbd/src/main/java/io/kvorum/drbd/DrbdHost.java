@@ -1,5 +1,6 @@
 package io.kvorum.drbd;
 
+import io.kvorum.nodestate.replaced.ReplacedData;
 import io.fabric8.kubernetes.api.model.Node;
 import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.kubelet.volume.LocalPathRoots;
@@ -22,10 +23,14 @@ public record DrbdHost(
         Path programs,
         Arbiter arbiter,
         Function<String, Optional<Node>> nodes,
-        LocalPathRoots localPaths,
+        LocalPathRoots localPaths, ReplacedData replaced,
         boolean usesWireGuard) {
     /** A Node with this label is never rebooted, unless the value is {@code true}. */
     static final String AUTOMATIC_REBOOT = "kvorum.io/automatic-reboot";
+
+    KeptCopies kept() {
+        return new KeptCopies(replaced, directory);
+    }
 
     /** Returns false while the Node is unknown. */
     boolean allowsReboot() {

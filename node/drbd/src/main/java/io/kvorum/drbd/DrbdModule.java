@@ -1,5 +1,7 @@
 package io.kvorum.drbd;
 
+import java.util.regex.Pattern;
+import java.util.Optional;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
 import io.kvorum.replication.VolumePaths;
@@ -19,7 +21,21 @@ final class DrbdModule {
     /** A link, because /run may forbid execution, and the parameter has at most 79 characters. */
     private static final Path HELPER = VolumePaths.RUN.resolve("helper");
 
+    private static final Pattern CORE = Pattern.compile("\\bcore: *([^\\s)]*)");
+
     private DrbdModule() {}
+
+    /**
+     * Returns the real version of a module that only presents itself as 8.4. The meaning of its counters and the layout of its metadata
+     * are unknown, so nothing may be derived from them.
+     */
+    static Optional<String> untestedVersion() throws IOException {
+        return untestedVersion(DeviceStatus.text());
+    }
+
+    static Optional<String> untestedVersion(String status) {
+        return CORE.matcher(status).results().findFirst().map(core -> core.group(1));
+    }
 
     /** Returns the reason why this host cannot store copies; empty if it can. */
     static String prepare(Path directory) throws IOException {

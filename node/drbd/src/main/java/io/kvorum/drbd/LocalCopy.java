@@ -1,5 +1,8 @@
 package io.kvorum.drbd;
 
+import java.util.List;
+import io.kvorum.nodestate.replaced.Erasure;
+import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.model.task.Backoff;
 import io.kvorum.replication.Copy;
 import io.kvorum.replication.CopyPlan;
@@ -45,9 +48,11 @@ final class LocalCopy {
     private final RecordClient records;
     private final DrbdDevice device;
     private final VolumeFileSystem fileSystem;
-    private final Operations operations;
+    private final CopyStorage storage;
+private final Operations operations;
     private final CopyMaintenance maintenance;
     private final HangRecovery recovery;
+private final HungDisk disk = new HungDisk(System::nanoTime);
     private final Stopwatch disconnected = new Stopwatch();
     private final Stopwatch connecting = new Stopwatch();
     private final Stopwatch frozen = new Stopwatch();
@@ -66,13 +71,14 @@ final class LocalCopy {
 
     private record Observation(CopyPlan plan, @Nullable DeviceState state, long resynchronizations) {}
 
-    LocalCopy(DrbdHost host, RecordClient records, VolumeFileSystem fileSystem, Runnable wake) {
+    LocalCopy(DrbdHost host, RecordClient records, VolumeFileSystem fileSystem, CopyStorage storage, Runnable wake) {
+this.storage = storage;
         this.host = host;
         this.records = records;
         this.device = fileSystem.device();
         this.fileSystem = fileSystem;
         this.operations = new Operations(fileSystem.volume(), wake);
-        this.maintenance = new CopyMaintenance(host, fileSystem, operations);
+        this.maintenance = new CopyMaintenance(host, fileSystem, storage, operations);
         this.recovery = new HangRecovery(host, fileSystem.volume(), device);
     }
 
@@ -80,10 +86,24 @@ final class LocalCopy {
         return device.minor();
     }
 
+    CopyStorage storage() {
+        return storage;
+    }
+
+    boolean hasHungDisk() {
+        return disk.isHung();
+    }
+
+    /** See {@link CopyPlan#isFinal}. */
+    boolean isFinal(ReplicatedVolume volume, Copy self) throws IOException {
+        return volume.spec().deleting() && new CopyPlan(volume.record(), volume.spec(), self, Set.of()).isFinal(device.status().map(DeviceStatus::state).orElse(null));
+    }
+
     /** Runs the checks that need no arbiter. */
     void checkDevice() throws IOException {
         Optional<DeviceStatus> status = device.status();
         recovery.observe(status.orElse(null));
+disk.observe(HungDisk.read(status.isPresent() ? device.disks() : List.of()));
         checkIsolation(status.map(DeviceStatus::state));
         // The owner's time also runs while the next request waits for a leader election.
         var _ = disconnected.hasHeld(
@@ -129,7 +149,7 @@ final class LocalCopy {
             }
         } else if (!step.equals(CopyStep.WAIT)) {
             take(step, seen, volume);
-        } else if (status != null && !volume.record().isRecovering()) {
+        } else if (status != null && !volume.record().isRecovering() && !volume.spec().deleting()) {
             followAddresses(plan, status.state());
             maintenance.run(volume, status, isPublished);
         }
@@ -142,7 +162,7 @@ final class LocalCopy {
                 && status.state().isSynchronized();
         boolean isDamaged = plan.facts().contains(Fact.MOUNTED) && fileSystem.hasErrors();
         HungRequest hung = recovery.request();
-        boolean isSettled = step.equals(CopyStep.WAIT)
+        boolean isSettled = step.equals(CopyStep.WAIT) && !volume.spec().deleting()
                 && hung.state() == HungRequest.State.NONE
                 && !awaitsOwner
                 && !awaitsPeer
@@ -219,7 +239,7 @@ final class LocalCopy {
         if (!plan.isOwner()) {
             fileSystem.withdraw("node %s has not released it"
                     .formatted(plan.record().owner().node()));
-        } else if (!isMounted || plan.isMoving()) {
+        } else if (!isMounted || plan.isMoving() || plan.spec().deleting()) {
             fileSystem.withdraw("it is not mounted on this node; see k3s volume list");
         } else if (!hasWaited && plan.record().peer().filter(Copy::initial).isPresent()) {
             fileSystem.withdraw("its second copy is being created");
@@ -239,7 +259,8 @@ final class LocalCopy {
         if (!operations.isDue(name)
                 || System.nanoTime() - repetition.nextNanos() < 0
                 || (becomesOwner && !operations.run("flush", device::flush))
-                || (transition != null && !records.request(transition))) {
+                || (transition == Transition.JOIN && !keepDifferences(volume))
+|| (transition != null && !records.request(transition))) {
             return;
         }
         LOG.atDebug()
@@ -262,20 +283,23 @@ final class LocalCopy {
         }
     }
 
+    /** The owner connects, and overwrites the marked blocks, only after this copy has joined. Returns true if it may join. */
+    private boolean keepDifferences(ReplicatedVolume volume) throws IOException {
+        Optional<DeviceStatus> status = device.status().filter(found -> CopyStorage.hasDifferences(volume, found));
+        return status.isEmpty() || (operations.run("keep differing blocks", () -> storage.keepDifferences(volume, status.get().outOfSyncBytes(), this::stop)) && device.isReserved());
+    }
+
     private void execute(Action action, Observation seen, ReplicatedVolume volume) throws IOException {
         CopyPlan plan = seen.plan();
         switch (action) {
             case NONE -> {}
-            case CREATE ->
-                device.create(
-                        plan.spec().sizeBytes(), plan.isOwner(), plan.self().initial());
+            case CREATE -> {
+storage.makeRoom(volume);
+device.create(plan.spec().sizeBytes(), plan.isOwner(), plan.self().initial());
+}
             case ATTACH -> device.attach(plan.isOwner() && plan.record().isOwnerAlone());
             case NOTE_RESYNCHRONIZATION -> device.note(seen.resynchronizations());
-            case CONNECT ->
-                device.connect(
-                        link(plan)
-                                .orElseThrow(() -> new IOException("the address of this node or its peer is unknown")),
-                        !plan.self().isCurrent());
+            case CONNECT -> connect(plan);
             case DISCONNECT -> device.disconnect();
             case CLOSE_LINK -> device.closeLink();
             case PROMOTE -> device.promote(false);
@@ -301,8 +325,12 @@ final class LocalCopy {
                 fileSystem.mount();
             }
             case RELEASE -> {
-                fileSystem.unmount();
-                device.demote();
+                if (volume.spec().deleting()) {
+fileSystem.release();
+} else {
+fileSystem.unmount();
+}
+device.demote();
             }
             case STOP -> {
                 LOG.atWarn()
@@ -311,6 +339,15 @@ final class LocalCopy {
                         .log("stopping a copy of a replicated volume that has lost its disk or its ownership");
                 stop();
             }
+        }
+    }
+
+    private void connect(CopyPlan plan) throws IOException {
+        ReplicationLink link = link(plan).orElseThrow(() -> new IOException("the address of this node or its peer is unknown"));
+        if (plan.self().isCurrent() || plan.self().initial()) {
+            device.connect(link, !plan.self().isCurrent());
+        } else {
+            Erasure.erase("the outdated blocks of " + device.path(), new Grounds.OtherCopy("node " + plan.record().owner().node()), () -> device.connect(link, true));
         }
     }
 
@@ -387,7 +424,5 @@ final class LocalCopy {
         device.remove();
     }
 
-    void deleteStorage() throws IOException {
-        device.deleteStorage();
-    }
+    
 }

@@ -1,5 +1,12 @@
 package io.kvorum.drbd;
 
+import io.kvorum.files.Directories;
+import io.kvorum.files.AtomicFile;
+import java.io.IOException;
+import java.util.Optional;
+import io.kvorum.process.Lvm;
+import io.kvorum.nodestate.replaced.Erasure;
+import io.kvorum.nodestate.replaced.Grounds;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,28 +18,28 @@ import java.util.stream.Stream;
 record LogicalVolumes(String group, String copyKey) implements BackingStorage {
     /** Returns the free bytes of each volume group. */
     static Map<String, Long> freeBytes() {
-        return HostPrograms.isInstalled("lvm") ? sizes("vgs", "--options=vg_name,vg_free") : Map.of();
+        return HostPrograms.isInstalled("lvm") ? Lvm.freeBytes() : Map.of();
     }
 
     @Override
     public boolean exists(String part) {
-        return Files.exists(device(part)) || size(part) > 0;
+        return Files.exists(device(part)) || sizeBytes(part) > 0;
     }
 
     @Override
     public void allocate(String part, long bytes) {
-        long size = size(part);
+        long size = sizeBytes(part);
         if (size == 0) {
-            lvm("lvcreate", "--yes", "--size", bytes + "b", "--name", name(part), group);
+            Lvm.run("lvcreate", "--yes", "--size", bytes + "b", "--name", name(part), group);
         } else if (size < bytes) {
-            lvm("lvextend", "--size", bytes + "b", device(part));
+            Lvm.run("lvextend", "--size", bytes + "b", device(part));
         }
     }
 
     @Override
     public Path open(String part) {
         if (!Files.exists(device(part))) {
-            lvm("lvchange", "--activate=y", device(part));
+            Lvm.run("lvchange", "--activate=y", device(part));
         }
         return device(part);
     }
@@ -42,14 +49,35 @@ record LogicalVolumes(String group, String copyKey) implements BackingStorage {
 
     @Override
     public void rename(String part, String name) {
-        lvm("lvrename", group, name(part), name(name));
+        Lvm.run("lvrename", group, name(part), name(name));
     }
 
     @Override
-    public void delete(String part) {
-        if (exists(part)) {
-            lvm("lvremove", "--yes", device(part));
-        }
+    public Optional<Path> find(String part) {
+        return Optional.of(device(part)).filter(Files::exists);
+    }
+
+    @Override
+    public long sizeBytes(String part) {
+        return Lvm.volumeBytes(group, name(part));
+    }
+
+    @Override
+    public void deleteMetadata() {
+        Stream.of(METADATA, NEW_METADATA).filter(this::exists).forEach(this::remove);
+    }
+
+    @Override
+    public void eraseData(Grounds grounds) {
+        Erasure.erase(device(DATA).toString(), grounds, () -> remove(DATA));
+    }
+
+    /** A copy in logical volumes can outlast its directory. */
+    @Override
+    public void prepareImage(Path copy) throws IOException {
+        Directories.createPrivate(copy);
+        AtomicFile.link(copy.resolve(DATA), device(DATA));
+        Directories.sync(copy);
     }
 
     @Override
@@ -57,28 +85,11 @@ record LogicalVolumes(String group, String copyKey) implements BackingStorage {
         return false;
     }
 
-    private long size(String part) {
-        return sizes("lvs", "--options=lv_name,lv_size", group).getOrDefault(name(part), 0L);
+    private void remove(String part) {
+        Lvm.run("lvremove", "--yes", device(part));
     }
 
-    private static Map<String, Long> sizes(String... arguments) {
-        return lvm(Stream.concat(Stream.of(arguments), Stream.of("--noheadings", "--nosuffix", "--units=b"))
-                        .toArray())
-                .lines()
-                .map(line -> line.strip().split(" +", -1))
-                .filter(fields -> fields.length == 2 && fields[1].matches("\\d{1,18}"))
-                .collect(Collectors.toMap(fields -> fields[0], fields -> Long.valueOf(fields[1]), Math::min));
-    }
-
-    /** LVM reads every block device, and would wait without end for a frozen volume. */
-    private static String lvm(Object... arguments) {
-        String filter = "--config=devices{filter=[\"r|^/dev/drbd17...$|\"]}";
-        return HostPrograms.run(Stream.of(List.of("lvm"), List.of(arguments), List.of(filter))
-                .flatMap(List::stream)
-                .toArray());
-    }
-
-    private Path device(String part) {
+    Path device(String part) {
         return Path.of("/dev", group, name(part));
     }
 

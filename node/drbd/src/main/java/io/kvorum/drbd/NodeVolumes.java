@@ -164,15 +164,22 @@ public final class NodeVolumes implements AutoCloseable {
             return;
         }
         SortedMap<String, Long> free = new TreeMap<>();
-        if (reason.isEmpty()) {
-            free.put("", BackingFiles.freeBytes(host.directory()));
+        SortedMap<String, Long> kept = new TreeMap<>();
+if (reason.isEmpty()) {
+            long headroom = BackingFiles.headroomBytes(host.directory());
+            free.put("", Math.max(0, headroom));
             try {
-                free.putAll(LogicalVolumes.freeBytes());
+                kept.put("", host.kept().keptBytes("") + Math.min(0, headroom));
+                for (Map.Entry<String, Long> group : LogicalVolumes.freeBytes().entrySet()) {
+                    free.put(group.getKey(), group.getValue());
+                    kept.put(group.getKey(), host.kept().keptBytes(group.getKey()));
+                }
             } catch (CommandFailed e) {
                 LOG.atDebug().setCause(e).log("failed to list the LVM volume groups, so only files are offered");
             }
-            // Six significant bits, so that logs and images do not cause a write in every run.
-            free.replaceAll((_, bytes) -> bytes & -Math.max(1, Long.highestOneBit(bytes) >> 5));
+            kept.values().removeIf(bytes -> bytes <= 0);
+// Six significant bits, so that logs and images do not cause a write in every run.
+            List.of(free, kept).forEach(sizes -> sizes.replaceAll((_, bytes) -> bytes & -Math.max(1, Long.highestOneBit(bytes) >> 5)));
         }
         List<String> orphans = workers.entrySet().stream()
                 .filter(entry -> entry.getValue().isOrphan()
@@ -182,13 +189,12 @@ public final class NodeVolumes implements AutoCloseable {
                 .toList();
         String text = ReplicationJson.write(new NodeStorage(
                 reason,
-                free,
-                orphans,
+                free, kept, orphans,
                 workers.isEmpty()
                         ? null
                         : InstalledKernels.OF_HOST
                                 .newestWithoutDrbd(System.getProperty("os.version"))
-                                .orElse(null)));
+                                .orElse(null), workers.isEmpty() ? null : DrbdModule.untestedVersion().orElse(null)));
         if (!host.nodes()
                 .apply(host.node())
                 .flatMap(node -> VolumeAnnotations.of(node, NodeStorage.ANNOTATION))

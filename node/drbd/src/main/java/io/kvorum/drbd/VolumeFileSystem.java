@@ -1,5 +1,8 @@
 package io.kvorum.drbd;
 
+import java.util.HexFormat;
+import java.nio.ByteOrder;
+import java.nio.ByteBuffer;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.kubelet.linux.BlockDevices;
 import io.kvorum.process.Command;
@@ -63,8 +66,15 @@ record VolumeFileSystem(String volume, DrbdDevice device) {
         }
     }
 
-    /** @param isEmpty false if a restore or migration creates the pods' directory */
+    /**
+     * Creates the file system, unless one has been in use: a record that was restored without notice may be older than it.
+     *
+     * @param isEmpty false if a restore or migration creates the pods' directory
+     */
     void format(boolean isEmpty) throws IOException {
+        if (hasBeenMounted(device.path())) {
+            return;
+        }
         Path content = Files.createDirectories(VolumePaths.RUN.resolve(isEmpty ? "with-data" : "without-data"));
         if (isEmpty) {
             Files.setPosixFilePermissions(
@@ -83,6 +93,13 @@ record VolumeFileSystem(String volume, DrbdDevice device) {
                         "nodiscard,lazy_itable_init=1,lazy_journal_init=" + (device.isZeroed() ? 1 : 0),
                         device.path())
                 .runOrThrow();
+    }
+
+    /** Reads the last mount time, the mount count and the magic number of an ext4 superblock. */
+    static boolean hasBeenMounted(Path image) {
+        String hex = HostPrograms.slow("od", "-An", "-v", "-tx1", "-j1024", "-N64", image).runOrThrow().replaceAll("\\s", "");
+        ByteBuffer superblock = ByteBuffer.wrap(HexFormat.of().parseHex(hex)).order(ByteOrder.LITTLE_ENDIAN);
+        return superblock.getShort(0x38) == (short) 0xEF53 && (superblock.getInt(0x2C) != 0 || superblock.getShort(0x34) != 0);
     }
 
     void mount() throws IOException {

@@ -2,6 +2,7 @@ package io.kvorum.drbd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import io.kvorum.replication.DeviceState;
 import io.kvorum.replication.DeviceState.Disk;
 import io.kvorum.replication.DeviceState.Link;
@@ -42,6 +43,23 @@ class KernelFilesTest {
                                         68,
                                         4096,
                                         false)));
+    }
+
+    @Test
+    void drbd9InCompatibilityModeIsRecognizedAndItsCountersShowNoHungRequest() {
+        String device = """
+                17000: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C r-----
+                    ns:0 nr:0 dw:4 dr:0 al:8 bm:0 lo:0 pe:0 ua:0 ap:1 ep:1 wo:f oos:0
+                """;
+        String real = "version: 8.4.11 (api:1/proto:86-101)\nsrcversion: 1234\n" + device;
+
+        assertThat(DrbdModule.untestedVersion(real)).isEmpty();
+        assertThat(DeviceStatus.parse(real).get(17_000).hasIdleRequests()).isTrue();
+        for (String core : List.of(" core: 9.3.1\n", " (core: 9.3.1)\n", "\ncore: 9.3.1 (api:2)\n")) {
+            String compatible = "version: 8.4.11 (api:1/proto:86-101)" + core + device;
+            assertThat(DrbdModule.untestedVersion(compatible)).contains("9.3.1");
+            assertThat(DeviceStatus.parse(compatible).get(17_000).hasIdleRequests()).isFalse();
+        }
     }
 
     @Test

@@ -106,6 +106,7 @@ public enum ProblemKind {
     VOLUME_DEGRADED("VolumeDegraded", WARNING, TENANT),
     VOLUME_COPIES_DIFFERED("VolumeCopiesDiffered", WARNING, TENANT),
     VOLUME_MODULE_MISSING("VolumeModuleMissing", WARNING, TENANT),
+    VOLUME_MODULE_UNTESTED("VolumeModuleUntested", WARNING, TENANT),
     VOLUME_COPY_ORPHANED("VolumeCopyOrphaned", WARNING, TENANT),
     CERTIFICATE_EXPIRING("CertificateExpiring", WARNING, CLUSTER);
 

@@ -390,7 +390,7 @@ record Remedy(String action, String check, String command) {
                         "k3s volume list");
             case VOLUME_COPIES_DIFFERED ->
                 new Remedy(
-                        "Check the application's data and both disks, then run `k3s volume verify`.",
+                        "Check the application's data and both disks, then run `k3s volume verify`. To use the kept blocks, see docs/reference/replicated-volumes.md#verification.",
                         "volumes",
                         "k3s volume list");
             case VOLUME_MODULE_MISSING ->
@@ -398,7 +398,8 @@ record Remedy(String action, String check, String command) {
                         "Install the kernel metapackage that includes drbd; see docs/operating/replicated-volumes.md.",
                         "volumes",
                         "k3s volume list");
-            case VOLUME_COPY_ORPHANED ->
+            case VOLUME_MODULE_UNTESTED -> new Remedy("Boot a kernel with DRBD 8.4, or test a failover and acknowledge this problem.", "volumes", "head -n 3 /proc/drbd");
+case VOLUME_COPY_ORPHANED ->
                 new Remedy(
                         "Recover or delete it; see docs/operating/replicated-volumes.md.",
                         "volumes",

@@ -151,7 +151,11 @@ public record ReplacedData(Path dataDirectory, InstantSource clock) {
         if (Files.exists(entry.path(), LinkOption.NOFOLLOW_LINKS)) {
             Path doomed = entry.path().resolveSibling(ERASING + UUID.randomUUID());
             Erasure.erase(entry.path().toString(), grounds, () -> {
-                Files.move(entry.path(), doomed, StandardCopyOption.ATOMIC_MOVE);
+                Optional<KeptLogicalVolume> volume = KeptLogicalVolume.of(entry, this);
+if (volume.isPresent()) {
+volume.get().remove();
+}
+Files.move(entry.path(), doomed, StandardCopyOption.ATOMIC_MOVE);
                 Directories.sync(entry.directory());
                 Files.deleteIfExists(EntryFiles.descriptionOf(entry.path()));
                 Directories.delete(doomed);

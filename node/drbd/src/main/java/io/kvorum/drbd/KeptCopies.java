@@ -1,0 +1,115 @@
+package io.kvorum.drbd;
+
+import io.kvorum.nodestate.replaced.Grounds;
+import io.kvorum.nodestate.replaced.KeptEntry;
+import io.kvorum.nodestate.replaced.KeptLogicalVolume;
+import io.kvorum.nodestate.replaced.Origin;
+import io.kvorum.nodestate.replaced.ReplacedData;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+/**
+ * Hands copies that are no longer in use to {@link ReplacedData}, and takes their space back for new ones. Thread-safe.
+ *
+ * @param root contains the directories of the copies
+ */
+record KeptCopies(ReplacedData store, Path root) {
+    /** Needs no free space, and can be repeated after an interruption. The copy must have no DRBD device. */
+    void keep(CopyDirectory copy, BackingStorage storage, Origin origin) throws IOException {
+        // Without its metadata, the copy is never attached again, so its data may change.
+        storage.deleteMetadata();
+        if (storage.exists(BackingStorage.DATA) && !isKept(storage)) {
+            storage.prepareImage(copy.path());
+            store.keep(copy.path(), root, origin, copy.volume().replaceFirst("^pvc-", ""));
+        }
+        copy.deleteRecord();
+    }
+
+    /** Erases a copy at once. It can be repeated after an interruption. */
+    void erase(CopyDirectory copy, BackingStorage storage, Grounds grounds) throws IOException {
+        storage.deleteMetadata();
+        if (storage.exists(BackingStorage.DATA) && !isKept(storage)) {
+            storage.eraseData(grounds);
+        }
+        copy.deleteRecord();
+    }
+
+    /** A logical volume keeps its name. */
+    private boolean isKept(BackingStorage storage) throws IOException {
+        return storage instanceof LogicalVolumes volumes
+                && store.list().stream()
+                        .flatMap(entry -> KeptLogicalVolume.of(entry, store).stream())
+                        .anyMatch(kept -> kept.device().equals(volumes.device(BackingStorage.DATA)));
+    }
+
+    /** Returns the bytes that {@link #makeRoom} can free in a volume group, or for files if its name is empty. */
+    long keptBytes(String group) throws IOException {
+        return sizes(group).values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /**
+     * Erases kept data, the oldest first, until these bytes are free. Erases nothing if that cannot succeed.
+     *
+     * @param claim needs the space. Its deleted volume stays, because a StatefulSet or a restore creates a new one at once
+     * @throws IOException if only that volume is in the way
+     */
+    void makeRoom(String group, long bytes, String claim) throws IOException {
+        if (bytes <= 0 || shortfall(group, bytes) <= 0) {
+            return;
+        }
+        SequencedMap<KeptEntry, Long> sizes = sizes(group);
+        List<KeptEntry> erasable = sizes.keySet().stream()
+                .filter(entry -> !isDeletedVolumeOf(claim, entry.origin()))
+                .toList();
+        long missing = shortfall(group, bytes);
+        if (erasable.stream().mapToLong(entry -> sizes.getOrDefault(entry, 0L)).sum() >= missing) {
+            for (KeptEntry entry : erasable) {
+                if (shortfall(group, bytes) > 0) {
+                    store.erase(entry, new Grounds.DiskPressure());
+                }
+            }
+        } else if (sizes.values().stream().mapToLong(Long::longValue).sum() >= missing) {
+            throw new IOException(
+                    "%d MiB more are needed, and the claim's deleted volume is kept; add space, or see k3s backup list --deleted to erase it"
+                            .formatted(Math.ceilDiv(missing, 1 << 20)));
+        }
+    }
+
+    private static boolean isDeletedVolumeOf(String claim, Origin origin) {
+        return origin.subject().equals(claim)
+                && (origin.kind() == Origin.Kind.DELETED_VOLUME
+                        || (origin.kind() == Origin.Kind.REPLICATED_COPY
+                                && origin.detail(Origin.OUTDATED).isEmpty()));
+    }
+
+    private long shortfall(String group, long bytes) throws IOException {
+        return bytes
+                - (group.isEmpty()
+                        ? BackingFiles.headroomBytes(root)
+                        : LogicalVolumes.freeBytes().getOrDefault(group, 0L));
+    }
+
+    /** Returns the entries that take space there, the oldest first. */
+    private SequencedMap<KeptEntry, Long> sizes(String group) throws IOException {
+        SequencedMap<KeptEntry, Long> sizes = new LinkedHashMap<>();
+        for (KeptEntry entry : store.list()) {
+            Optional<KeptLogicalVolume> volume = KeptLogicalVolume.of(entry, store);
+            if (volume.isPresent() && volume.get().group().equals(group)) {
+                sizes.put(entry, volume.get().bytes());
+            } else if (volume.isEmpty() && group.isEmpty() && isOnSameDisk(entry.path())) {
+                sizes.put(entry, entry.isMeasured() ? entry.bytes() : HostPrograms.diskUsage(entry.path()));
+            }
+        }
+        return sizes;
+    }
+
+    private boolean isOnSameDisk(Path path) throws IOException {
+        return Files.getAttribute(path.resolveSibling("."), "unix:dev").equals(Files.getAttribute(root, "unix:dev"));
+    }
+}
