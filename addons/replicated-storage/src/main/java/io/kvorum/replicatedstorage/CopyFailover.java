@@ -138,12 +138,16 @@ final class CopyFailover {
         Copy owner = volume.record().owner();
         return volume.record()
                         .peer()
-                        .filter(peer -> peer.isCurrent() && !volume.report(peer.id()).diskHung())
+                        .filter(peer ->
+                                peer.isCurrent() && !volume.report(peer.id()).diskHung())
                         .flatMap(peer -> context.node(peer.node()))
                         .filter(NodeState::isReady)
                         .isPresent()
-                && (volume.ownerReport().diskHung() || (context.node(owner.node()).map(HostOutage::isUnknown).orElse(true)
-                && hasLasted("lost " + owner.id(), ABSENCE)));
+                && (volume.ownerReport().diskHung()
+                        || (context.node(owner.node())
+                                        .map(HostOutage::isUnknown)
+                                        .orElse(true)
+                                && hasLasted("lost " + owner.id(), ABSENCE)));
     }
 
     private Optional<Copy> replacement(ReplicatedVolume volume, ClassSettings settings, List<Pod> pods) {

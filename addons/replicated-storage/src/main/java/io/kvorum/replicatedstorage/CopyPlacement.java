@@ -42,19 +42,18 @@ final class CopyPlacement {
     private final Set<Integer> numbers = new HashSet<>();
     private final SortedMap<String, Long> freeBytes = new TreeMap<>();
 
-/** The part of the free bytes that a node gets only by erasing kept data. */
-private final Map<String, Long> keptBytes = new HashMap<>();
+    /** The part of the free bytes that a node gets only by erasing kept data. */
+    private final Map<String, Long> keptBytes = new HashMap<>();
 
     CopyPlacement(StorageContext context, ClassSettings settings, List<PersistentVolume> volumes) {
         this.context = context;
         this.settings = settings;
         for (Node node : context.nodes().all()) {
             if (obstacle(node).isEmpty()) {
-                StorageContext.storageOf(node)
-                        .ifPresent(storage -> {
-freeBytes.put(node.getMetadata().getName(), storage.free(settings.volumeGroup()));
-keptBytes.put(node.getMetadata().getName(), storage.kept(settings.volumeGroup()));
-});
+                StorageContext.storageOf(node).ifPresent(storage -> {
+                    freeBytes.put(node.getMetadata().getName(), storage.free(settings.volumeGroup()));
+                    keptBytes.put(node.getMetadata().getName(), storage.kept(settings.volumeGroup()));
+                });
             }
         }
         for (PersistentVolume object : volumes) {

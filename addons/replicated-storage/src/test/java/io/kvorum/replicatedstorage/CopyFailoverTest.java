@@ -113,7 +113,9 @@ class CopyFailoverTest {
 
         assertThat(after(0, volume).lostNode()).isEqualTo("a");
         assertThat(after(9, volume.with("b".repeat(16), hung)).lostNode()).isEmpty();
-        assertThat(after(9, volume("a", "spare", Copy.State.STALE).with("a".repeat(16), hung)).lostNode()).isEmpty();
+        assertThat(after(9, volume("a", "spare", Copy.State.STALE).with("a".repeat(16), hung))
+                        .lostNode())
+                .isEmpty();
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.kvorum.server;
 
-import java.time.InstantSource;
-import io.kvorum.nodestate.replaced.ReplacedData;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.drbd.DrbdHost;
@@ -12,6 +10,7 @@ import io.kvorum.kubelet.Kubelet;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.network.overlay.OverlayConfig;
+import io.kvorum.nodestate.replaced.ReplacedData;
 import io.kvorum.replication.Arbiter;
 import io.kvorum.server.node.KubeletStartup;
 import io.kvorum.server.store.ServerFiles;
@@ -19,6 +18,7 @@ import io.kvorum.store.Store;
 import io.kvorum.volumes.History;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -35,7 +35,8 @@ public final class VolumeStartup {
                 KubeletStartup.bundledPrograms(),
                 arbiter,
                 kubelet::findNode,
-                kubelet.volumeHost().roots(), new ReplacedData(config.paths().replicatedVolumes().resolveSibling(""), InstantSource.system()),
+                kubelet.volumeHost().roots(),
+                new ReplacedData(config.paths().replicatedVolumes().resolveSibling(""), InstantSource.system()),
                 config.network()
                         .overlay()
                         .filter(flannel -> flannel.backend() == OverlayConfig.Backend.WIREGUARD)

@@ -100,7 +100,9 @@ class VolumeArbiterTest {
         Arbiter.Response response = send("hung", SECOND, null, null, report);
 
         assertThat(read("hung").report(SECOND).diskHung()).isTrue();
-        assertThat(response.description()).contains("\"name\":\"hung\"", "creationTimestamp").doesNotContain(ReplicatedVolume.RECORD);
+        assertThat(response.description())
+                .contains("\"name\":\"hung\"", "creationTimestamp")
+                .doesNotContain(ReplicatedVolume.RECORD);
     }
 
     @Test

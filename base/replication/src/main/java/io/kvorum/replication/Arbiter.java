@@ -49,7 +49,9 @@ public interface Arbiter {
     record Response(
             boolean accepted,
             @Nullable ReplicatedVolume volume,
-            String secret, @Nullable Signature signature, @Nullable String description) {
+            String secret,
+            @Nullable Signature signature,
+            @Nullable String description) {
         public static final Response NONE = new Response(false, null, "", null, null);
 
         @Override

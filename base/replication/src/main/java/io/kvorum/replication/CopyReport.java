@@ -10,7 +10,12 @@ import java.util.Objects;
  * @param problem empty for none
  * @param diskHung true while its disk completes no request
  */
-public record CopyReport(Activity activity, int percent, String problem, Results results, @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean diskHung) {
+public record CopyReport(
+        Activity activity,
+        int percent,
+        String problem,
+        Results results,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean diskHung) {
     public static final CopyReport NONE = new CopyReport(Activity.STOPPED, 0, "", new Results(0, 0, 0, false));
     private static final int MAX_PROBLEM_LENGTH = 300;
 

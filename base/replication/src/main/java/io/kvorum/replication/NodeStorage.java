@@ -20,8 +20,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodeStorage(
         String problem,
-        SortedMap<String, Long> freeBytes, @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable SortedMap<String, Long> keptBytes, List<String> orphans,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String kernelWithoutModule, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String untestedModule) {
+        SortedMap<String, Long> freeBytes,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+        SortedMap<String, Long> keptBytes,
+
+        List<String> orphans,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String kernelWithoutModule,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String untestedModule) {
     public static final String ANNOTATION = "kvorum.io/replicated-storage";
     /** The controller sets this annotation while the cluster uses replicated volumes, and changes it with the node's volumes. */
     public static final String CHECKSUM = "kvorum.io/replicated-volumes";
@@ -32,8 +38,8 @@ public record NodeStorage(
         problem = CopyReport.printable(problem);
         kernelWithoutModule = kernelWithoutModule == null ? null : CopyReport.printable(kernelWithoutModule);
         untestedModule = untestedModule == null ? null : CopyReport.printable(untestedModule);
-freeBytes = new TreeMap<>(freeBytes);
-keptBytes = keptBytes == null ? null : new TreeMap<>(keptBytes);
+        freeBytes = new TreeMap<>(freeBytes);
+        keptBytes = keptBytes == null ? null : new TreeMap<>(keptBytes);
         orphans = orphans.stream().limit(MAX_ORPHANS).map(CopyReport::printable).toList();
     }
 
@@ -52,6 +58,8 @@ keptBytes = keptBytes == null ? null : new TreeMap<>(keptBytes);
     }
 
     private long bytes(SortedMap<String, Long> sizes, String volumeGroup) {
-        return problem.isEmpty() ? Math.clamp(Objects.requireNonNullElse(sizes.get(volumeGroup), 0L), 0, Long.MAX_VALUE / 2) : 0;
+        return problem.isEmpty()
+                ? Math.clamp(Objects.requireNonNullElse(sizes.get(volumeGroup), 0L), 0, Long.MAX_VALUE / 2)
+                : 0;
     }
 }

@@ -96,10 +96,15 @@ final class Simulation {
             }
             progress(anyHost(), null);
         }
-        List<Host> complete = hosts.stream().filter(host -> host.isKeptAsComplete).toList();
+        List<Host> complete =
+                hosts.stream().filter(host -> host.isKeptAsComplete).toList();
         check(record.copies().stream().allMatch(copy -> copy.state() == Copy.State.DELETED), "a copy was not deleted");
-        check(!complete.isEmpty() && complete.stream().allMatch(host -> hasAllWrites(host.device)), "a kept copy lacks a write");
-        check(!isUndisturbed || (complete.size() == 2 && acknowledged.length() > before), "the cached write is not in both copies");
+        check(
+                !complete.isEmpty() && complete.stream().allMatch(host -> hasAllWrites(host.device)),
+                "a kept copy lacks a write");
+        check(
+                !isUndisturbed || (complete.size() == 2 && acknowledged.length() > before),
+                "the cached write is not in both copies");
     }
 
     private Host anyHost() {
@@ -199,8 +204,8 @@ final class Simulation {
         private VolumeRecord stored = record;
         private CopyStep step;
         private boolean isCommitted;
-private boolean isKept;
-private boolean isKeptAsComplete;
+        private boolean isKept;
+        private boolean isKeptAsComplete;
         private int observedResynchronizations;
         private int notedResynchronizations;
 
@@ -278,11 +283,11 @@ private boolean isKeptAsComplete;
                 }
                 case MOUNT -> device.mounted = device.primary;
                 case RELEASE -> {
-if (spec.deleting()) {
-write(device);
-}
-device.release();
-}
+                    if (spec.deleting()) {
+                        write(device);
+                    }
+                    device.release();
+                }
                 case STOP -> device.stop();
             }
         }

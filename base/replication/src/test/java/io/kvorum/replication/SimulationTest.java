@@ -26,8 +26,7 @@ class SimulationTest {
                 throw new AssertionError("seed %d: %s".formatted(seed, e.getMessage()), e);
             }
         }
-        assertThat(seen)
-                .containsAll(EnumSet.complementOf(EnumSet.of(Transition.LOSE, Transition.REPLACE)));
+        assertThat(seen).containsAll(EnumSet.complementOf(EnumSet.of(Transition.LOSE, Transition.REPLACE)));
     }
 
     @ParameterizedTest

@@ -46,7 +46,8 @@ record CopyRequest(Arbiter.Request request, VolumeKey key) {
                         Math.min(results.sizeBytes(), requestedBytes(volume)),
                         Math.min(results.verification(), volume.spec().verification()),
                         results.differingBytes(),
-                        results.filled()), report.diskHung());
+                        results.filled()),
+                report.diskHung());
     }
 
     private VolumeRecord recalled(VolumeRecord record) {

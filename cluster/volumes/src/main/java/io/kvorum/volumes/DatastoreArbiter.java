@@ -41,7 +41,8 @@ record DatastoreArbiter(VolumeStore store, RebootPermits permits, String node) i
                 checked.transition(before).isPresent() && (!request.reboots() || permits.grant(node, request)),
                 hasCopy(after, request) ? after : null,
                 isMember ? checked.key().linkSecret(after.record()) : "",
-                isMember ? checked.sign(after) : null, change.get().description());
+                isMember ? checked.sign(after) : null,
+                change.get().description());
     }
 
     private boolean hasCopy(ReplicatedVolume volume, Request request) {

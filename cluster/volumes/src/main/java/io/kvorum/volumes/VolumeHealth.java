@@ -73,9 +73,12 @@ final class VolumeHealth {
                                     .formatted(host.name(), kernel))));
             host.storage()
                     .map(NodeStorage::untestedModule)
-                    .ifPresent(version -> problems.add(ProblemKind.VOLUME_MODULE_UNTESTED.of(host.name(),
- "The module drbd of node %s is version %s in its 8.4 compatibility mode, with which failovers are untested. Hung requests are not detected there, and the host is never rebooted automatically.".formatted(host.name(), version))));
-host.storage().map(NodeStorage::orphans)
+                    .ifPresent(version -> problems.add(ProblemKind.VOLUME_MODULE_UNTESTED.of(
+                            host.name(),
+                            "The module drbd of node %s is version %s in its 8.4 compatibility mode, with which failovers are untested. Hung requests are not detected there, and the host is never rebooted automatically."
+                                    .formatted(host.name(), version))));
+            host.storage()
+                    .map(NodeStorage::orphans)
                     .filter(orphans -> !orphans.isEmpty())
                     .ifPresent(orphans -> problems.add(ProblemKind.VOLUME_COPY_ORPHANED.of(
                             host.name(),

@@ -36,8 +36,8 @@ record VolumeStore(ClusterApi api, Supplier<History> history) {
     Optional<Change> change(String name, UnaryOperator<ReplicatedVolume> change) throws IOException {
         for (int attempt = 0; attempt < MAX_CONFLICTS; attempt++) {
             Optional<ObjectNode> object = api.find(VOLUMES + "/" + name);
-            Optional<Change> result =
-                    object.flatMap(this::read).map(before -> new Change(before, change.apply(before), describe(object.orElseThrow())));
+            Optional<Change> result = object.flatMap(this::read)
+                    .map(before -> new Change(before, change.apply(before), describe(object.orElseThrow())));
             if (result.isEmpty()
                     || result.get().after().equals(result.get().before())
                     || write(object.orElseThrow(), result.get().after())) {
@@ -59,8 +59,21 @@ record VolumeStore(ClusterApi api, Supplier<History> history) {
     private static String describe(ObjectNode object) {
         ObjectNode copy = object.deepCopy();
         copy.remove("status");
-        copy.withObject("/metadata").remove(List.of("managedFields", "resourceVersion", "finalizers", "deletionTimestamp", "deletionGracePeriodSeconds"));
-        copy.withObject("/metadata/annotations").remove(List.of(ReplicatedVolume.RECORD, ReplicatedVolume.SPEC, ReplicatedVolume.REPORTS, ReplicatedVolume.STAMP, ReplicatedVolume.VERIFY, "kubectl.kubernetes.io/last-applied-configuration"));
+        copy.withObject("/metadata")
+                .remove(List.of(
+                        "managedFields",
+                        "resourceVersion",
+                        "finalizers",
+                        "deletionTimestamp",
+                        "deletionGracePeriodSeconds"));
+        copy.withObject("/metadata/annotations")
+                .remove(List.of(
+                        ReplicatedVolume.RECORD,
+                        ReplicatedVolume.SPEC,
+                        ReplicatedVolume.REPORTS,
+                        ReplicatedVolume.STAMP,
+                        ReplicatedVolume.VERIFY,
+                        "kubectl.kubernetes.io/last-applied-configuration"));
         return copy.toString();
     }
 

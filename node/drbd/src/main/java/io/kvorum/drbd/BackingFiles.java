@@ -1,27 +1,27 @@
 package io.kvorum.drbd;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.time.Duration;
-import io.kvorum.process.CommandFailed;
-import io.kvorum.process.Command;
-import io.kvorum.nodestate.replaced.Erasure;
-import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
+import io.kvorum.nodestate.replaced.Erasure;
+import io.kvorum.nodestate.replaced.Grounds;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Preallocated files on loop devices. One thread at a time. */
 record BackingFiles(Path directory) implements BackingStorage {
     private static final Logger LOG = LoggerFactory.getLogger(BackingFiles.class);
-private static final Duration TRIM_LIMIT = Duration.ofMinutes(4);
-private static final Path BLOCK = Path.of("/sys/block");
+    private static final Duration TRIM_LIMIT = Duration.ofMinutes(4);
+    private static final Path BLOCK = Path.of("/sys/block");
 
     /** Leaves a tenth of the disk, so that the kubelet evicts no pods. On a copy-on-write file system, preallocation reserves nothing. */
     static long freeBytes(Path directory) throws IOException {
@@ -105,7 +105,17 @@ private static final Path BLOCK = Path.of("/sys/block");
         Path image = directory.resolve(DATA);
         try {
             // The lock excludes a check that has outlasted the previous process.
-            var _ = Command.of(TRIM_LIMIT, "flock", "--no-fork", image.toString(), "e2fsck", "-pf", "-E", "discard", image.toString()).run();
+            var _ = Command.of(
+                            TRIM_LIMIT,
+                            "flock",
+                            "--no-fork",
+                            image.toString(),
+                            "e2fsck",
+                            "-pf",
+                            "-E",
+                            "discard",
+                            image.toString())
+                    .run();
         } catch (CommandFailed e) {
             LOG.atDebug().setCause(e).log("failed to free the unused blocks of a copy");
         }
@@ -118,7 +128,7 @@ private static final Path BLOCK = Path.of("/sys/block");
     }
 
     @Override
-public Optional<Path> find(String part) throws IOException {
+    public Optional<Path> find(String part) throws IOException {
         String end = "/" + directory.getFileName() + "/" + part;
         return Directories.names(BLOCK).stream()
                 .filter(name -> name.startsWith("loop") && backingFile(name).endsWith(end))

@@ -1,9 +1,9 @@
 package io.kvorum.drbd;
 
-import java.util.Optional;
 import io.kvorum.nodestate.replaced.Grounds;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** The block devices below one copy, by the name of their part. Every method can be repeated after an interruption. */
 sealed interface BackingStorage permits BackingFiles, LogicalVolumes {

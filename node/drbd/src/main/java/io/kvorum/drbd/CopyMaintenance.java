@@ -21,7 +21,7 @@ final class CopyMaintenance {
     private final DrbdDevice device;
     private final VolumeFileSystem fileSystem;
     private final CopyStorage storage;
-private final Operations operations;
+    private final Operations operations;
     private long storageBytes;
     private long repairedNanos = System.nanoTime() - REPAIR_INTERVAL.toNanos();
     private volatile long fileSystemBytes;
@@ -35,7 +35,7 @@ private final Operations operations;
     private record Verification(long id, long epoch) {}
 
     CopyMaintenance(DrbdHost host, VolumeFileSystem fileSystem, CopyStorage storage, Operations operations) {
-this.storage = storage;
+        this.storage = storage;
         this.host = host;
         this.device = fileSystem.device();
         this.fileSystem = fileSystem;
@@ -63,9 +63,9 @@ this.storage = storage;
                 && storageBytes < size
                 && status.state().isSynchronized()
                 && operations.run("expand", () -> {
-storage.makeRoom(volume);
-device.enlargeStorage(size);
-})) {
+                    storage.makeRoom(volume);
+                    device.enlargeStorage(size);
+                })) {
             storageBytes = size;
         }
         if (!isMounted) {
@@ -124,7 +124,7 @@ device.enlargeStorage(size);
         } else if (status.outOfSyncBytes() > 0
                 && completed.id() <= volume.lastVerification().verification()) {
             // The next connection copies the marked blocks from the owner, whose data the application has read.
-// The peer keeps its own first; see CopyStorage.keepDifferences.
+            // The peer keeps its own first; see CopyStorage.keepDifferences.
             operations.run("disconnect", device::closeLink);
         } else if (isDue
                 && DeviceStatus.read().values().stream()

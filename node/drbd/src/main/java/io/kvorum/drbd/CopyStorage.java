@@ -5,7 +5,6 @@ import io.kvorum.process.CommandFailed;
 import io.kvorum.replication.DeviceState.Disk;
 import io.kvorum.replication.ReplicatedVolume;
 import java.io.IOException;
-
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,12 +84,16 @@ final class CopyStorage {
     }
 
     private boolean keepBlocks(ReplicatedVolume volume, long markedBytes) throws IOException {
-        if (markedBytes > DifferingBlocks.MAX_BYTES || DrbdModule.untestedVersion().isPresent()) {
+        if (markedBytes > DifferingBlocks.MAX_BYTES
+                || DrbdModule.untestedVersion().isPresent()) {
             return false;
         }
         try {
             device.differingBlocks(markedBytes)
-                    .keep(kept, records.origin().ofBlocks(), directory.id() + volume.spec().verification());
+                    .keep(
+                            kept,
+                            records.origin().ofBlocks(),
+                            directory.id() + volume.spec().verification());
             return true;
         } catch (IOException | CommandFailed e) {
             if (++failedAttempts < MAX_ATTEMPTS) {

@@ -1,13 +1,11 @@
 package io.kvorum.drbd;
 
-import io.kvorum.files.Directories;
 import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.replication.Copy;
 import io.kvorum.replication.CopyReport;
 import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.replication.Transition;
-import io.kvorum.replication.VolumeRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -36,7 +34,7 @@ final class CopyWorker implements AutoCloseable {
     private volatile Optional<ReplicatedVolume> known = Optional.empty();
     private volatile boolean isOrphan;
     private boolean isSettled;
-private boolean isPaused;
+    private boolean isPaused;
 
     CopyWorker(DrbdHost host, CopyDirectory directory) {
         this.host = host;
@@ -113,10 +111,15 @@ private boolean isPaused;
         isOutdated.set(true);
         if (!isPaused) {
             String problem = "its disk has completed no request for %d s".formatted(HungDisk.LIMIT.toSeconds());
-            CopyReport last = records.volume().or(records::stored).map(volume -> volume.report(directory.id())).orElse(CopyReport.NONE);
+            CopyReport last = records.volume()
+                    .or(records::stored)
+                    .map(volume -> volume.report(directory.id()))
+                    .orElse(CopyReport.NONE);
             records.reportOnly(new CopyReport(CopyReport.Activity.STOPPED, 0, problem, last.results(), true));
             isPaused = true;
-            LOG.atError().addKeyValue("volume", directory.volume()).log("the disk of a replicated volume hangs; check it");
+            LOG.atError()
+                    .addKeyValue("volume", directory.volume())
+                    .log("the disk of a replicated volume hangs; check it");
         }
     }
 
@@ -162,7 +165,12 @@ private boolean isPaused;
         if (current == null) {
             var device = new DrbdDevice(
                     new HostPrograms(host.programs()), directory, volume.spec().storage());
-            current = new LocalCopy(host, records, new VolumeFileSystem(volume.name(), device), new CopyStorage(host, directory, device, records), task::wake);
+            current = new LocalCopy(
+                    host,
+                    records,
+                    new VolumeFileSystem(volume.name(), device),
+                    new CopyStorage(host, directory, device, records),
+                    task::wake);
             copy = current;
         }
         return current;

@@ -38,7 +38,7 @@ record DeviceStatus(DeviceState state, int percent, long outOfSyncBytes, boolean
 
     static Map<Integer, DeviceStatus> parse(String text) {
         boolean hasKnownCounters = DrbdModule.untestedVersion(text).isEmpty();
-Map<Integer, DeviceStatus> devices = new HashMap<>();
+        Map<Integer, DeviceStatus> devices = new HashMap<>();
         for (Matcher entry = ENTRY.matcher(text); entry.find(); ) {
             var state = new DeviceState(
                     link(entry.group(2)),
@@ -53,8 +53,10 @@ Map<Integer, DeviceStatus> devices = new HashMap<>();
                             state,
                             entry.group("percent") == null ? 0 : Integer.parseInt(entry.group("percent")),
                             Long.parseLong(entry.group("oos")) << 10,
-                            hasKnownCounters && Long.parseLong(entry.group("open"))
-                                    > Long.parseLong(entry.group("local")) + Long.parseLong(entry.group("peer"))));
+                            hasKnownCounters
+                                    && Long.parseLong(entry.group("open"))
+                                            > Long.parseLong(entry.group("local"))
+                                                    + Long.parseLong(entry.group("peer"))));
         }
         return devices;
     }

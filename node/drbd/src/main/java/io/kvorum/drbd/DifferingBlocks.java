@@ -45,8 +45,8 @@ record DifferingBlocks(Path data, List<Long> numbers) {
             }
         }
         if ((long) numbers.size() * BLOCK_BYTES != markedBytes || markedBytes > MAX_BYTES) {
-            throw new IOException("the bitmap in %s does not mark the %d KiB that differ"
-                    .formatted(metadata, markedBytes >> 10));
+            throw new IOException(
+                    "the bitmap in %s does not mark the %d KiB that differ".formatted(metadata, markedBytes >> 10));
         }
         return new DifferingBlocks(data, List.copyOf(numbers));
     }

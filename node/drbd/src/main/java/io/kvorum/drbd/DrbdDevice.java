@@ -1,7 +1,5 @@
 package io.kvorum.drbd;
 
-import java.time.Duration;
-import java.util.stream.Stream;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
 import io.kvorum.process.CommandFailed;
@@ -13,8 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The DRBD device of one copy. Its state is in the kernel and in /run, so it outlasts this process. Every method can be repeated after an
@@ -32,9 +32,9 @@ final class DrbdDevice {
     private static final long DATA_BYTES_PER_BITMAP_BYTE = 32_768;
 
     /** The default of LVM. */
-private static final long EXTENT_BYTES = 4 << 20;
+    private static final long EXTENT_BYTES = 4 << 20;
 
-private final HostPrograms programs;
+    private final HostPrograms programs;
     private final CopyDirectory copy;
     private final VolumeSpec.Storage settings;
     private final BackingStorage storage;
@@ -283,13 +283,15 @@ private final HostPrograms programs;
 
     /** Returns the block devices below this one. */
     List<Path> disks() throws IOException {
-        return Stream.concat(storage.find(BackingStorage.DATA).stream(), storage.find(BackingStorage.METADATA).stream()).toList();
+        return Stream.concat(storage.find(BackingStorage.DATA).stream(), storage.find(BackingStorage.METADATA).stream())
+                .toList();
     }
 
     /** Returns the space that the storage needs to reach this size. */
     long missingBytes(long sizeBytes) throws IOException {
         long metadata = Math.max(0, metadataBytes(sizeBytes) - storage.sizeBytes(BackingStorage.METADATA));
-        return Math.max(0, sizeBytes - storage.sizeBytes(BackingStorage.DATA)) + Math.ceilDiv(metadata, EXTENT_BYTES) * EXTENT_BYTES;
+        return Math.max(0, sizeBytes - storage.sizeBytes(BackingStorage.DATA))
+                + Math.ceilDiv(metadata, EXTENT_BYTES) * EXTENT_BYTES;
     }
 
     DifferingBlocks differingBlocks(long markedBytes) throws IOException {

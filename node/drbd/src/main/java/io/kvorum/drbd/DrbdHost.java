@@ -1,9 +1,9 @@
 package io.kvorum.drbd;
 
-import io.kvorum.nodestate.replaced.ReplacedData;
 import io.fabric8.kubernetes.api.model.Node;
 import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.kubelet.volume.LocalPathRoots;
+import io.kvorum.nodestate.replaced.ReplacedData;
 import io.kvorum.replication.Arbiter;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -23,7 +23,8 @@ public record DrbdHost(
         Path programs,
         Arbiter arbiter,
         Function<String, Optional<Node>> nodes,
-        LocalPathRoots localPaths, ReplacedData replaced,
+        LocalPathRoots localPaths,
+        ReplacedData replaced,
         boolean usesWireGuard) {
     /** A Node with this label is never rebooted, unless the value is {@code true}. */
     static final String AUTOMATIC_REBOOT = "kvorum.io/automatic-reboot";

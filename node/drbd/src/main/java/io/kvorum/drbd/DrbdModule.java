@@ -1,7 +1,5 @@
 package io.kvorum.drbd;
 
-import java.util.regex.Pattern;
-import java.util.Optional;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.Directories;
 import io.kvorum.replication.VolumePaths;
@@ -13,6 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Loads the kernel's DRBD and installs its event helper, of which a host has only one. Stateless. */

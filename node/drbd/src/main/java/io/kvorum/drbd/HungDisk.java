@@ -47,7 +47,8 @@ final class HungDisk {
         Map<Path, Counters> counters = new HashMap<>();
         for (Path device : devices) {
             try {
-                Path directory = Path.of("/sys/class/block").resolve(device.toRealPath().getFileName());
+                Path directory =
+                        Path.of("/sys/class/block").resolve(device.toRealPath().getFileName());
                 counters.put(device, Counters.parse(Files.readString(directory.resolve("stat"))));
             } catch (NoSuchFileException _) {
                 // It has no requests.

@@ -1,9 +1,8 @@
 package io.kvorum.drbd;
 
-import java.util.List;
+import io.kvorum.model.task.Backoff;
 import io.kvorum.nodestate.replaced.Erasure;
 import io.kvorum.nodestate.replaced.Grounds;
-import io.kvorum.model.task.Backoff;
 import io.kvorum.replication.Copy;
 import io.kvorum.replication.CopyPlan;
 import io.kvorum.replication.CopyPlan.Fact;
@@ -21,6 +20,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -49,10 +49,10 @@ final class LocalCopy {
     private final DrbdDevice device;
     private final VolumeFileSystem fileSystem;
     private final CopyStorage storage;
-private final Operations operations;
+    private final Operations operations;
     private final CopyMaintenance maintenance;
     private final HangRecovery recovery;
-private final HungDisk disk = new HungDisk(System::nanoTime);
+    private final HungDisk disk = new HungDisk(System::nanoTime);
     private final Stopwatch disconnected = new Stopwatch();
     private final Stopwatch connecting = new Stopwatch();
     private final Stopwatch frozen = new Stopwatch();
@@ -72,7 +72,7 @@ private final HungDisk disk = new HungDisk(System::nanoTime);
     private record Observation(CopyPlan plan, @Nullable DeviceState state, long resynchronizations) {}
 
     LocalCopy(DrbdHost host, RecordClient records, VolumeFileSystem fileSystem, CopyStorage storage, Runnable wake) {
-this.storage = storage;
+        this.storage = storage;
         this.host = host;
         this.records = records;
         this.device = fileSystem.device();
@@ -96,14 +96,16 @@ this.storage = storage;
 
     /** See {@link CopyPlan#isFinal}. */
     boolean isFinal(ReplicatedVolume volume, Copy self) throws IOException {
-        return volume.spec().deleting() && new CopyPlan(volume.record(), volume.spec(), self, Set.of()).isFinal(device.status().map(DeviceStatus::state).orElse(null));
+        return volume.spec().deleting()
+                && new CopyPlan(volume.record(), volume.spec(), self, Set.of())
+                        .isFinal(device.status().map(DeviceStatus::state).orElse(null));
     }
 
     /** Runs the checks that need no arbiter. */
     void checkDevice() throws IOException {
         Optional<DeviceStatus> status = device.status();
         recovery.observe(status.orElse(null));
-disk.observe(HungDisk.read(status.isPresent() ? device.disks() : List.of()));
+        disk.observe(HungDisk.read(status.isPresent() ? device.disks() : List.of()));
         checkIsolation(status.map(DeviceStatus::state));
         // The owner's time also runs while the next request waits for a leader election.
         var _ = disconnected.hasHeld(
@@ -149,7 +151,9 @@ disk.observe(HungDisk.read(status.isPresent() ? device.disks() : List.of()));
             }
         } else if (!step.equals(CopyStep.WAIT)) {
             take(step, seen, volume);
-        } else if (status != null && !volume.record().isRecovering() && !volume.spec().deleting()) {
+        } else if (status != null
+                && !volume.record().isRecovering()
+                && !volume.spec().deleting()) {
             followAddresses(plan, status.state());
             maintenance.run(volume, status, isPublished);
         }
@@ -162,7 +166,8 @@ disk.observe(HungDisk.read(status.isPresent() ? device.disks() : List.of()));
                 && status.state().isSynchronized();
         boolean isDamaged = plan.facts().contains(Fact.MOUNTED) && fileSystem.hasErrors();
         HungRequest hung = recovery.request();
-        boolean isSettled = step.equals(CopyStep.WAIT) && !volume.spec().deleting()
+        boolean isSettled = step.equals(CopyStep.WAIT)
+                && !volume.spec().deleting()
                 && hung.state() == HungRequest.State.NONE
                 && !awaitsOwner
                 && !awaitsPeer
@@ -260,7 +265,7 @@ disk.observe(HungDisk.read(status.isPresent() ? device.disks() : List.of()));
                 || System.nanoTime() - repetition.nextNanos() < 0
                 || (becomesOwner && !operations.run("flush", device::flush))
                 || (transition == Transition.JOIN && !keepDifferences(volume))
-|| (transition != null && !records.request(transition))) {
+                || (transition != null && !records.request(transition))) {
             return;
         }
         LOG.atDebug()
@@ -286,7 +291,12 @@ disk.observe(HungDisk.read(status.isPresent() ? device.disks() : List.of()));
     /** The owner connects, and overwrites the marked blocks, only after this copy has joined. Returns true if it may join. */
     private boolean keepDifferences(ReplicatedVolume volume) throws IOException {
         Optional<DeviceStatus> status = device.status().filter(found -> CopyStorage.hasDifferences(volume, found));
-        return status.isEmpty() || (operations.run("keep differing blocks", () -> storage.keepDifferences(volume, status.get().outOfSyncBytes(), this::stop)) && device.isReserved());
+        return status.isEmpty()
+                || (operations.run(
+                                "keep differing blocks",
+                                () -> storage.keepDifferences(
+                                        volume, status.get().outOfSyncBytes(), this::stop))
+                        && device.isReserved());
     }
 
     private void execute(Action action, Observation seen, ReplicatedVolume volume) throws IOException {
@@ -294,9 +304,10 @@ disk.observe(HungDisk.read(status.isPresent() ? device.disks() : List.of()));
         switch (action) {
             case NONE -> {}
             case CREATE -> {
-storage.makeRoom(volume);
-device.create(plan.spec().sizeBytes(), plan.isOwner(), plan.self().initial());
-}
+                storage.makeRoom(volume);
+                device.create(
+                        plan.spec().sizeBytes(), plan.isOwner(), plan.self().initial());
+            }
             case ATTACH -> device.attach(plan.isOwner() && plan.record().isOwnerAlone());
             case NOTE_RESYNCHRONIZATION -> device.note(seen.resynchronizations());
             case CONNECT -> connect(plan);
@@ -326,11 +337,11 @@ device.create(plan.spec().sizeBytes(), plan.isOwner(), plan.self().initial());
             }
             case RELEASE -> {
                 if (volume.spec().deleting()) {
-fileSystem.release();
-} else {
-fileSystem.unmount();
-}
-device.demote();
+                    fileSystem.release();
+                } else {
+                    fileSystem.unmount();
+                }
+                device.demote();
             }
             case STOP -> {
                 LOG.atWarn()
@@ -343,11 +354,15 @@ device.demote();
     }
 
     private void connect(CopyPlan plan) throws IOException {
-        ReplicationLink link = link(plan).orElseThrow(() -> new IOException("the address of this node or its peer is unknown"));
+        ReplicationLink link =
+                link(plan).orElseThrow(() -> new IOException("the address of this node or its peer is unknown"));
         if (plan.self().isCurrent() || plan.self().initial()) {
             device.connect(link, !plan.self().isCurrent());
         } else {
-            Erasure.erase("the outdated blocks of " + device.path(), new Grounds.OtherCopy("node " + plan.record().owner().node()), () -> device.connect(link, true));
+            Erasure.erase(
+                    "the outdated blocks of " + device.path(),
+                    new Grounds.OtherCopy("node " + plan.record().owner().node()),
+                    () -> device.connect(link, true));
         }
     }
 
@@ -423,6 +438,4 @@ device.demote();
         }
         device.remove();
     }
-
-    
 }

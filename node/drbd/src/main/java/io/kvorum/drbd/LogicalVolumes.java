@@ -1,17 +1,15 @@
 package io.kvorum.drbd;
 
-import io.kvorum.files.Directories;
 import io.kvorum.files.AtomicFile;
-import java.io.IOException;
-import java.util.Optional;
-import io.kvorum.process.Lvm;
+import io.kvorum.files.Directories;
 import io.kvorum.nodestate.replaced.Erasure;
 import io.kvorum.nodestate.replaced.Grounds;
+import io.kvorum.process.Lvm;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Logical volumes in an LVM volume group, managed with the host's {@code lvm}. One thread at a time. */

@@ -165,7 +165,7 @@ public final class NodeVolumes implements AutoCloseable {
         }
         SortedMap<String, Long> free = new TreeMap<>();
         SortedMap<String, Long> kept = new TreeMap<>();
-if (reason.isEmpty()) {
+        if (reason.isEmpty()) {
             long headroom = BackingFiles.headroomBytes(host.directory());
             free.put("", Math.max(0, headroom));
             try {
@@ -178,8 +178,10 @@ if (reason.isEmpty()) {
                 LOG.atDebug().setCause(e).log("failed to list the LVM volume groups, so only files are offered");
             }
             kept.values().removeIf(bytes -> bytes <= 0);
-// Six significant bits, so that logs and images do not cause a write in every run.
-            List.of(free, kept).forEach(sizes -> sizes.replaceAll((_, bytes) -> bytes & -Math.max(1, Long.highestOneBit(bytes) >> 5)));
+            // Six significant bits, so that logs and images do not cause a write in every run.
+            List.of(free, kept)
+                    .forEach(sizes ->
+                            sizes.replaceAll((_, bytes) -> bytes & -Math.max(1, Long.highestOneBit(bytes) >> 5)));
         }
         List<String> orphans = workers.entrySet().stream()
                 .filter(entry -> entry.getValue().isOrphan()
@@ -189,12 +191,15 @@ if (reason.isEmpty()) {
                 .toList();
         String text = ReplicationJson.write(new NodeStorage(
                 reason,
-                free, kept, orphans,
+                free,
+                kept,
+                orphans,
                 workers.isEmpty()
                         ? null
                         : InstalledKernels.OF_HOST
                                 .newestWithoutDrbd(System.getProperty("os.version"))
-                                .orElse(null), workers.isEmpty() ? null : DrbdModule.untestedVersion().orElse(null)));
+                                .orElse(null),
+                workers.isEmpty() ? null : DrbdModule.untestedVersion().orElse(null)));
         if (!host.nodes()
                 .apply(host.node())
                 .flatMap(node -> VolumeAnnotations.of(node, NodeStorage.ANNOTATION))

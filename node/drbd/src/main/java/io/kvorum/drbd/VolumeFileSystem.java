@@ -1,18 +1,18 @@
 package io.kvorum.drbd;
 
-import java.util.HexFormat;
-import java.nio.ByteOrder;
-import java.nio.ByteBuffer;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.kubelet.linux.BlockDevices;
 import io.kvorum.process.Command;
 import io.kvorum.replication.VolumePaths;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.concurrent.locks.LockSupport;
 
 /** The ext4 file system on a DRBD device. Only child processes access it, because a thread that waits for frozen I/O keeps a process from exiting. */
@@ -97,9 +97,12 @@ record VolumeFileSystem(String volume, DrbdDevice device) {
 
     /** Reads the last mount time, the mount count and the magic number of an ext4 superblock. */
     static boolean hasBeenMounted(Path image) {
-        String hex = HostPrograms.slow("od", "-An", "-v", "-tx1", "-j1024", "-N64", image).runOrThrow().replaceAll("\\s", "");
+        String hex = HostPrograms.slow("od", "-An", "-v", "-tx1", "-j1024", "-N64", image)
+                .runOrThrow()
+                .replaceAll("\\s", "");
         ByteBuffer superblock = ByteBuffer.wrap(HexFormat.of().parseHex(hex)).order(ByteOrder.LITTLE_ENDIAN);
-        return superblock.getShort(0x38) == (short) 0xEF53 && (superblock.getInt(0x2C) != 0 || superblock.getShort(0x34) != 0);
+        return superblock.getShort(0x38) == (short) 0xEF53
+                && (superblock.getInt(0x2C) != 0 || superblock.getShort(0x34) != 0);
     }
 
     void mount() throws IOException {

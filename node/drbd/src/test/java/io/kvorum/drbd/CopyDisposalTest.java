@@ -42,7 +42,8 @@ class CopyDisposalTest {
 
     @Test
     void aReplacedCopyIsErasedOnlyWhenTwoOthersAreCurrent() {
-        assertThat(whenReplaced(record(9, copy("a", CURRENT), copy("c", STALE)), B)).isEqualTo(new Wait());
+        assertThat(whenReplaced(record(9, copy("a", CURRENT), copy("c", STALE)), B))
+                .isEqualTo(new Wait());
         assertThat(whenReplaced(REPLACED.restored(), B)).isEqualTo(new Wait());
         assertThat(whenReplaced(REPLACED, B)).isInstanceOf(Erase.class);
     }

@@ -2,10 +2,10 @@ package io.kvorum.drbd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import io.kvorum.replication.DeviceState;
 import io.kvorum.replication.DeviceState.Disk;
 import io.kvorum.replication.DeviceState.Link;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -58,7 +58,8 @@ class KernelFilesTest {
         for (String core : List.of(" core: 9.3.1\n", " (core: 9.3.1)\n", "\ncore: 9.3.1 (api:2)\n")) {
             String compatible = "version: 8.4.11 (api:1/proto:86-101)" + core + device;
             assertThat(DrbdModule.untestedVersion(compatible)).contains("9.3.1");
-            assertThat(DeviceStatus.parse(compatible).get(17_000).hasIdleRequests()).isFalse();
+            assertThat(DeviceStatus.parse(compatible).get(17_000).hasIdleRequests())
+                    .isFalse();
         }
     }
 

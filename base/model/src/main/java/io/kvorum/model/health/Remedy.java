@@ -398,8 +398,12 @@ record Remedy(String action, String check, String command) {
                         "Install the kernel metapackage that includes drbd; see docs/operating/replicated-volumes.md.",
                         "volumes",
                         "k3s volume list");
-            case VOLUME_MODULE_UNTESTED -> new Remedy("Boot a kernel with DRBD 8.4, or test a failover and acknowledge this problem.", "volumes", "head -n 3 /proc/drbd");
-case VOLUME_COPY_ORPHANED ->
+            case VOLUME_MODULE_UNTESTED ->
+                new Remedy(
+                        "Boot a kernel with DRBD 8.4, or test a failover and acknowledge this problem.",
+                        "volumes",
+                        "head -n 3 /proc/drbd");
+            case VOLUME_COPY_ORPHANED ->
                 new Remedy(
                         "Recover or delete it; see docs/operating/replicated-volumes.md.",
                         "volumes",

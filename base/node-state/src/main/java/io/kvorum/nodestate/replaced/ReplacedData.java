@@ -152,10 +152,10 @@ public record ReplacedData(Path dataDirectory, InstantSource clock) {
             Path doomed = entry.path().resolveSibling(ERASING + UUID.randomUUID());
             Erasure.erase(entry.path().toString(), grounds, () -> {
                 Optional<KeptLogicalVolume> volume = KeptLogicalVolume.of(entry, this);
-if (volume.isPresent()) {
-volume.get().remove();
-}
-Files.move(entry.path(), doomed, StandardCopyOption.ATOMIC_MOVE);
+                if (volume.isPresent()) {
+                    volume.get().remove();
+                }
+                Files.move(entry.path(), doomed, StandardCopyOption.ATOMIC_MOVE);
                 Directories.sync(entry.directory());
                 Files.deleteIfExists(EntryFiles.descriptionOf(entry.path()));
                 Directories.delete(doomed);

@@ -3,13 +3,13 @@ package io.kvorum.e2e.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import org.junit.jupiter.api.Test;
 import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,12 +43,15 @@ class StoredVolumeFilesTest {
     /** A node reads the blocks that a verification has marked from this bitmap. */
     @Test
     void theBitmapFollowsTheActivityLogWithTheLeastSignificantBitFirst() {
-        String drbdmeta = Distribution.DIRECTORY.resolve("programs/bin/drbdmeta") + " --force - v08 metadata flex-external ";
+        String drbdmeta =
+                Distribution.DIRECTORY.resolve("programs/bin/drbdmeta") + " --force - v08 metadata flex-external ";
         run("unzip -qj %s 'h3/*'".formatted(SAMPLE));
 
         run("printf '\\002' | dd of=metadata bs=1 seek=36865 conv=notrunc");
 
-        assertThat(run(drbdmeta + "apply-al; " + drbdmeta + "dump-md")).containsPattern("at 0kB\\s+0x0000000000000200;").contains("bits-set 1;");
+        assertThat(run(drbdmeta + "apply-al; " + drbdmeta + "dump-md"))
+                .containsPattern("at 0kB\\s+0x0000000000000200;")
+                .contains("bits-set 1;");
     }
 
     private String run(String script) {

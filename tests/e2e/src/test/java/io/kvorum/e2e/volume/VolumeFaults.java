@@ -23,6 +23,7 @@ record VolumeFaults(GuestSite site, Ledger ledger, String owner, String peer, Ra
         KVORUM_KILLED,
         OWNER_DISK,
         PEER_DISK,
+        OWNER_DISK_HANGS,
         MEMORY,
         DURING_RESYNC
     }
@@ -57,6 +58,7 @@ record VolumeFaults(GuestSite site, Ledger ledger, String owner, String peer, Ra
             case KVORUM_KILLED -> killKvorum(any());
             case OWNER_DISK -> failDisk(owner, peer);
             case PEER_DISK -> failDisk(peer, owner);
+            case OWNER_DISK_HANGS -> hangDisk();
             case MEMORY -> exhaustMemory(any());
             case DURING_RESYNC -> interruptResynchronization();
         }
@@ -148,6 +150,14 @@ record VolumeFaults(GuestSite site, Ledger ledger, String owner, String peer, Ra
         assertThat(site.on(survivor, freezes).lines()).isSubsetOf(before.lines().toList());
         site.lab.powerOff(victim);
         site.powerOn(victim);
+    }
+
+    /** The disk completes its old requests after the failover, which must not disturb the host or the data. */
+    private void hangDisk() {
+        site.on(owner, "dmsetup suspend --nolockfs copies");
+        site.until("the takeover", () -> site.owner().equals(peer));
+        ledger.awaitCommit(peer);
+        site.on(owner, "dmsetup resume copies");
     }
 
     private void exhaustMemory(String host) {
