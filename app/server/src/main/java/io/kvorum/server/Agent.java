@@ -353,7 +353,8 @@ public final class Agent implements RunningNode {
                 KubeletStartup.listener(
                         config.node(), credentials.kubeletServing(), Trust.in(credentials.clientAuthorities())),
                 new KubeletStartup.Keys(credentials.kubelet(), credentials.kubeletServing()),
-                List.of());
+                List.of(),
+                settings.isDrill());
     }
 
     private void logProgress(String what) {

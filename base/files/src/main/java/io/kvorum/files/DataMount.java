@@ -56,6 +56,11 @@ public final class DataMount {
         return problem(directory.toAbsolutePath().normalize(), HostMounts.read(mountInfo));
     }
 
+    /** Returns true if the path is on a network file system, or has one mounted below it. */
+    public boolean reachesNetwork(Path path) {
+        return HostMounts.read(mountInfo).reachesNetwork(path.toAbsolutePath());
+    }
+
     /** Like {@link #problem}, for a configured directory. Records its mount point if there is no problem. */
     public Optional<String> check(Path directory) {
         Path path = directory.toAbsolutePath().normalize();

@@ -129,6 +129,16 @@ final class HostMounts {
         return real;
     }
 
+    boolean reachesNetwork(Path path) {
+        Path real = locate(path).real();
+        // Most hosts have automounts of their own below /proc, and FUSE mounts below /run.
+        return isRemote(real)
+                || mounts.keySet().stream()
+                        .filter(point ->
+                                point.startsWith(real) && !point.startsWith("/proc") && !point.startsWith("/run"))
+                        .anyMatch(this::isRemote);
+    }
+
     private boolean isRemote(Path real) {
         return enclosing(real)
                 .filter(point -> !point.equals(ROOT))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,17 @@ class DataMountTest {
         mount = new DataMount(root.resolve("etc"), root.resolve("mountinfo"));
         mount.enableRecords();
         mountDisk("8:17 /", "ext4");
+    }
+
+    @Test
+    void aPathReachesTheNetworkThroughAShareAboveOrBelowItOrALink() throws IOException {
+        Path link = Files.createSymbolicLink(root.resolve("link"), data);
+        assertThat(mount.reachesNetwork(data)).isFalse();
+
+        mountDisk("0:50 /", "nfs4");
+
+        assertThat(List.of(data, root, link)).allMatch(mount::reachesNetwork);
+        assertThat(mount.reachesNetwork(root.resolve("etc"))).isFalse();
     }
 
     private void mountDisk(String deviceAndRoot, String type) throws IOException {

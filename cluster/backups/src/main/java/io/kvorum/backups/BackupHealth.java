@@ -88,7 +88,7 @@ final class BackupHealth {
             problems.add(
                     ProblemKind.RESTORE_DRILL.of(
                             "",
-                            "This cluster is a restore drill: it saves no backups, sends no notifications and has no virtual IP."));
+                            "This cluster is a restore drill: it saves no backups, sends no notifications and has no virtual IP, and its pods cannot connect to other hosts."));
             return new BackupStatus.Report(status, problems);
         }
         List<String> missing = status.claimsWithoutBackup();

@@ -108,6 +108,7 @@ public final class Kubelet implements AutoCloseable {
         network.startTrafficGate();
         openListeners();
         context.runtime().awaitUp();
+        PreviousPods.removeIfDrillBeginsOrEnds(context.runtime(), context.config());
         context.devices().start(); // The Node's first status lists the known device resources.
         registration.start();
         network.start();

@@ -18,6 +18,7 @@ import io.kvorum.model.task.StartupProblem;
 import io.kvorum.network.ActualEndpoints;
 import io.kvorum.network.AddressRequests;
 import io.kvorum.network.BridgeNetwork;
+import io.kvorum.network.DrillRules;
 import io.kvorum.network.LocalPods;
 import io.kvorum.network.PodForwarding;
 import io.kvorum.network.PodForwarding.Masquerading;
@@ -176,7 +177,9 @@ final class PodNetworking implements AutoCloseable {
             var forwarding = new PodForwarding(
                     clusterCidr(family),
                     masquerading,
-                    overlay.map(OverlayConfig::guardRules).orElse("") + NetworkChecks.probeRules(config, family));
+                    overlay.map(OverlayConfig::guardRules).orElse("")
+                            + NetworkChecks.probeRules(config, family)
+                            + DrillRules.script(config.isDrill()));
             forwardings.add(parts.started("pod forwarding", forwarding));
             overlay.ifPresent(each -> {
                 configs.add(each);
@@ -367,7 +370,8 @@ final class PodNetworking implements AutoCloseable {
                 network.clusterDomain(),
                 Stream.concat(network.clusterCidrs().stream(), network.serviceCidrs().stream())
                         .toList(),
-                config::dnsResolvConf);
+                config::dnsResolvConf,
+                !config.isDrill());
     }
 
     private ProxyConfig proxyConfig(IpFamily family) {

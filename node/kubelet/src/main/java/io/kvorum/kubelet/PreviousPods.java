@@ -3,11 +3,13 @@ package io.kvorum.kubelet;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
 import io.kvorum.files.AtomicFile;
+import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.containerd.ContainerdUnavailable;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.network.BridgeNetwork;
+import io.kvorum.network.DrillRules;
 import io.kvorum.network.IpBatch;
 import io.kvorum.network.kernel.NetworkDevice;
 import java.time.Duration;
@@ -48,6 +50,13 @@ public final class PreviousPods {
                 .filter(name -> NetworkDevice.find(name).isPresent())
                 .map(name -> "link delete " + name)
                 .toList());
+    }
+
+    /** Otherwise the pods of a drill would get access to the network, and those from before a drill would keep it. */
+    static void removeIfDrillBeginsOrEnds(NodeRuntime runtime, KubeletConfig config) throws InterruptedException {
+        if (BridgeNetwork.exists() && DrillRules.areLoaded(config.families().getFirst()) != config.isDrill()) {
+            remove(runtime, config.paths());
+        }
     }
 
     private static void stopContainers(CriClient cri) {

@@ -100,6 +100,7 @@ public final class TaskFixture {
                         0,
                         (X509ExtendedKeyManager) keys.getKeyManagers()[0],
                         (X509TrustManager) trust.getTrustManagers()[0]),
-                new KubeletConfig.Monitoring(Optional.empty(), () -> certificate, () -> certificate, List.of()));
+                new KubeletConfig.Monitoring(Optional.empty(), () -> certificate, () -> certificate, List.of()),
+                false);
     }
 }

@@ -41,8 +41,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
     private static final String UNCHANGED = "Nothing was changed.";
     private static final String DRILL_STEPS = """
             The drill is prepared. Start this server; k3s status shows the volumes that still wait.
-            It only reads the target, sends no notifications, and takes no virtual IP. Its applications run as usual.
-            It cannot reach the site's nodes, and reports them as not ready.""";
+            It only reads the target, sends no notifications, and takes no virtual IP. Its pods cannot connect to other hosts,
+            and those with a network volume do not start. It cannot reach the site's nodes, and reports them as not ready.""";
 
     @Mixin
     private BackupFlags flags;

@@ -30,7 +30,7 @@ final class BackupOptions {
     static final Option<Boolean> DRILL = GROUP.flag("backup-drill", OptionType.BOOLEAN)
             .scope(Scope.NODE)
             .help(
-                    "Only read the backup targets, and ignore the settings with which a copy of the cluster would disturb the site; set by backup restore --drill");
+                    "Only read the backup targets, keep pods from reaching other hosts, and ignore the settings with which a copy of the cluster would disturb the site; set by backup restore --drill");
     private static final Option<Integer> BANDWIDTH = GROUP.flag("backup-bandwidth-limit", OptionType.COUNT)
             .defaultValue("0")
             .help("Upload limit for S3 and directory targets, in KiB/s for the whole cluster; 0 is unlimited");
@@ -45,7 +45,7 @@ final class BackupOptions {
     /** At a lower rate, the uploads that queue for one connection would time out. */
     private static final int MIN_KIBIBYTES = 64;
 
-    /** The settings that a drill ignores. */
+    /** The settings that a drill ignores. Only the built-in pod network can keep its pods from reaching other hosts. */
     static final List<String> OF_THE_SITE = List.of(
             "virtual-ip",
             "virtual-ip-pool",
@@ -54,9 +54,19 @@ final class BackupOptions {
             "etcd-s3",
             "etcd-snapshot-dir",
             "bootstrap-expect",
-            "upgrade-channel");
+            "upgrade-channel",
+            "flannel-backend",
+            "disable-kube-proxy");
 
     private BackupOptions() {}
+
+    /** Returns the API server's arguments for a drill. The audit policy needs a destination, so it stays only beside a log file. */
+    static List<String> withoutAuditWebhook(List<String> arguments) {
+        boolean hasLog = arguments.stream().anyMatch(argument -> argument.matches("-*audit-log-path=.*"));
+        return arguments.stream()
+                .filter(argument -> !argument.matches(hasLog ? "-*audit-webhook-.*" : "-*audit-.*"))
+                .toList();
+    }
 
     static BackupSettings read(Settings settings) {
         Set<BackupTarget> targets = new LinkedHashSet<>();

@@ -113,6 +113,9 @@ public final class Settings {
                 .forEach(option -> values.put(option.name(), site.get(option.name())));
         if (isOn(BackupOptions.DRILL)) {
             BackupOptions.OF_THE_SITE.forEach(values::remove);
+            values.computeIfPresent(
+                    ServerOptions.KUBE_APISERVER_ARG.name(),
+                    (_, arguments) -> BackupOptions.withoutAuditWebhook(arguments));
         }
         table.options().filter(this::isSet).forEach(this::dropRejectedValues);
     }

@@ -170,7 +170,8 @@ public final class KubeletStartup {
             FailoverProfile failOver,
             KubeletConfig.Listener listener,
             Keys keys,
-            List<InetSocketAddress> virtualIps) {}
+            List<InetSocketAddress> virtualIps,
+            boolean isDrill) {}
 
     /** The kubelet's client and serving identities. */
     public record Keys(ReloadableKeyManager client, ReloadableKeyManager serving) {}
@@ -213,7 +214,8 @@ public final class KubeletStartup {
                         config.listener().virtualAddresses().stream()
                                 .map(address -> new InetSocketAddress(
                                         address, config.listener().port()))
-                                .toList()),
+                                .toList(),
+                        config.backups().isDrill()),
                 clients,
                 runtime,
                 tasks,
@@ -290,7 +292,8 @@ public final class KubeletStartup {
                         ProxyMetricsAddress.of(node.proxyArguments()),
                         () -> state(setup.keys().client()),
                         () -> state(serving),
-                        setup.virtualIps()));
+                        setup.virtualIps()),
+                setup.isDrill());
     }
 
     private static KubeletConfig.CertificateState state(ReloadableKeyManager keys) {

@@ -20,6 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param isEdgeFailOver true if the pods of a failed node are to be rescheduled within seconds
  * @param isTunnelled true if servers reach kubelets through tunnels that the nodes open
  * @param sharesImages true if nodes serve their images to each other
+ * @param isDrill true if the cluster is a restore drill
  */
 public record ClusterSettings(
         List<String> clusterCidrs,
@@ -35,7 +36,8 @@ public record ClusterSettings(
         boolean sharesImages,
         boolean hasBuiltInDns,
         boolean masqueradesIpv6,
-        boolean usesExternalAddresses) {
+        boolean usesExternalAddresses,
+        boolean isDrill) {
     /**
      * @param document with K3s's field names
      * @throws IllegalArgumentException if it is invalid
@@ -59,7 +61,8 @@ public record ClusterSettings(
                     isOn(tree, "embedded-registry"),
                     !tree.path("KvorumDisableDNS").asBoolean(false),
                     isOn(tree, "flannel-ipv6-masq"),
-                    tree.path("FlannelExternalIP").asBoolean(false));
+                    tree.path("FlannelExternalIP").asBoolean(false),
+                    isOn(tree, "backup-drill"));
         } catch (JacksonException malformed) {
             throw new IllegalArgumentException("the cluster's settings are not JSON", malformed);
         }

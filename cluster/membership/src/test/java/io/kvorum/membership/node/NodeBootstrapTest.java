@@ -69,6 +69,7 @@ class NodeBootstrapTest {
                         true,
                         true,
                         false,
+                        false,
                         false));
     }
 

@@ -25,7 +25,11 @@ import java.util.function.Supplier;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509TrustManager;
 
-/** The kubelet's parsed configuration. Immutable. */
+/**
+ * The kubelet's parsed configuration. Immutable.
+ *
+ * @param isDrill true if the cluster is a restore drill, whose pods must have no effect outside it
+ */
 public record KubeletConfig(
         Identity identity,
         NodePaths paths,
@@ -33,7 +37,8 @@ public record KubeletConfig(
         Images images,
         Limits limits,
         Listener listener,
-        Monitoring monitoring) {
+        Monitoring monitoring,
+        boolean isDrill) {
 
     /** Returns the IP families of this node's pods: the cluster's primary one, and the other one if the node has such an address. */
     public List<IpFamily> families() {

@@ -9,6 +9,8 @@ import io.kvorum.cri.runtime.ContainerConfig;
 import io.kvorum.cri.runtime.Image;
 import io.kvorum.cri.runtime.PodSandboxConfig;
 import io.kvorum.cri.runtime.RuntimeHandlerFeatures;
+import io.kvorum.files.DataMount;
+import io.kvorum.kubelet.desired.ClaimedVolume;
 import io.kvorum.kubelet.desired.ContainerEnvironment;
 import io.kvorum.kubelet.desired.PodFields;
 import io.kvorum.kubelet.desired.PodRef;
@@ -73,6 +75,15 @@ final class PodActions {
     /** Creates the cgroup, volumes, log directory and sandbox, and returns the sandbox ID. */
     String createSandbox(Pod pod, int attempt) {
         checkSupport(pod);
+        if (environment.config().isDrill()) {
+            new DrillIsolation(
+                            claim -> environment
+                                    .objects()
+                                    .claim(ref.namespace(), claim)
+                                    .map(ClaimedVolume::volume),
+                            DataMount.OF_HOST::reachesNetwork)
+                    .check(pod);
+        }
         support()
                 .shortcoming(pod)
                 .ifPresent(text -> environment.events().warning(pod, Optional.empty(), "SELinuxNotApplied", text));

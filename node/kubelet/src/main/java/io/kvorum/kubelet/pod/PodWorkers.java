@@ -101,7 +101,8 @@ public final class PodWorkers implements AutoCloseable {
     }
 
     /** Sets the pod's desired state. */
-    public void set(Pod pod) {
+    public void set(Pod given) {
+        Pod pod = context.config().isDrill() ? DrillIsolation.confine(given) : given;
         workers.compute(pod.getMetadata().getUid(), (_, worker) -> {
             if (worker != null) {
                 worker.set(pod);

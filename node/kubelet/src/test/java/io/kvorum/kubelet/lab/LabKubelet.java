@@ -65,7 +65,8 @@ public final class LabKubelet {
                 new KubeletConfig.Images("registry.local/pause:1", Duration.ofMinutes(2)),
                 KubeletConfig.Limits.usual(),
                 new KubeletConfig.Listener(address, address, 10250, 10248, LabKeys.keys(keys), LabKeys.trust(keys)),
-                new KubeletConfig.Monitoring(Optional.empty(), () -> certificate, () -> certificate, List.of()));
+                new KubeletConfig.Monitoring(Optional.empty(), () -> certificate, () -> certificate, List.of()),
+                false);
     }
 
     public static void main(String[] arguments) throws Exception {

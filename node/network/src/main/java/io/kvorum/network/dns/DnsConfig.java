@@ -13,13 +13,15 @@ import java.util.function.Supplier;
  * @param domain such as {@code cluster.local}
  * @param ownRanges the pod and Service CIDRs, whose reverse lookups are never forwarded
  * @param resolvConf selects the file that lists the upstream name servers
+ * @param forwards false if no query may leave the node
  */
 public record DnsConfig(
         List<String> serviceAddresses,
         List<IpFamily> families,
         String domain,
         List<String> ownRanges,
-        Supplier<Path> resolvConf) {
+        Supplier<Path> resolvConf,
+        boolean forwards) {
     /** Leaves port 53 to the host. It is privileged, so that no user of the host can bind it while the node restarts. */
     public static final int LOCAL_PORT = 253;
 

@@ -35,7 +35,7 @@ final class ResponderFactory {
                 .map(InetAddress::ofLiteral)
                 .toList()::contains;
         this.resolvConf = new ResolvConf(config.resolvConf(), ourselves, clock);
-        this.forwarder = new Forwarder(resolvConf::servers, UPSTREAM_TIMEOUT, clock, random);
+        this.forwarder = forwarderTo(resolvConf::servers);
     }
 
     /** Returns the forwarder to the host's name servers. */
@@ -44,11 +44,11 @@ final class ResponderFactory {
     }
 
     CustomDns readCustom(SortedMap<String, String> files) {
-        return new CustomDnsReader(
-                        files,
-                        ourselves,
-                        upstreams -> new Forwarder(() -> withHostServers(upstreams), UPSTREAM_TIMEOUT, clock, random))
-                .read();
+        return new CustomDnsReader(files, ourselves, upstreams -> forwarderTo(() -> withHostServers(upstreams))).read();
+    }
+
+    private Forwarder forwarderTo(Supplier<List<InetSocketAddress>> servers) {
+        return new Forwarder(config.forwards() ? servers : List::of, UPSTREAM_TIMEOUT, clock, random);
     }
 
     private List<InetSocketAddress> withHostServers(List<InetSocketAddress> servers) {

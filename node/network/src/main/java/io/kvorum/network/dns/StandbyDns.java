@@ -17,6 +17,7 @@ public final class StandbyDns implements AutoCloseable {
     private static final String ADDRESSES = "dns-addresses";
     private static final String RANGES = "dns-ranges";
     private static final String CUSTOM = "dns-custom";
+    private static final String LOCAL_ONLY = "local";
 
     private final List<DnsServer> servers = new ArrayList<>();
 
@@ -27,7 +28,12 @@ public final class StandbyDns implements AutoCloseable {
             return;
         }
         var config = new DnsConfig(
-                state.first(ADDRESSES), families, settings.get(0), state.first(RANGES), () -> Path.of(settings.get(1)));
+                state.first(ADDRESSES),
+                families,
+                settings.get(0),
+                state.first(RANGES),
+                () -> Path.of(settings.get(1)),
+                !settings.getLast().equals(LOCAL_ONLY));
         var factory = new ResponderFactory(config, clock);
         SortedMap<String, String> files = new TreeMap<>();
         state.all(CUSTOM).forEach(row -> files.put(row.get(0), row.get(1)));
@@ -43,7 +49,8 @@ public final class StandbyDns implements AutoCloseable {
         state.add(
                 SETTINGS,
                 config.domain(),
-                config.resolvConf().get().toAbsolutePath().toString());
+                config.resolvConf().get().toAbsolutePath().toString(),
+                config.forwards() ? "forward" : LOCAL_ONLY);
         state.add(ADDRESSES, config.serviceAddresses());
         state.add(RANGES, config.ownRanges());
         customFiles.forEach((name, text) -> state.add(CUSTOM, name, text));
