@@ -49,14 +49,10 @@ final class RestGateway implements AutoCloseable {
         server.start();
     }
 
-    Map<String, String> environment() {
-        return Map.of(
-                "RESTIC_REPOSITORY",
-                "rest:http://127.0.0.1:" + server.addresses().getFirst().getPort() + "/",
-                "RESTIC_REST_USERNAME",
-                "restic",
-                "RESTIC_REST_PASSWORD",
-                password);
+    /** Returns the repository's location with the password, which restic omits from its messages. */
+    String repository() {
+        return "rest:http://restic:%s@127.0.0.1:%d/"
+                .formatted(password, server.addresses().getFirst().getPort());
     }
 
     /** @throws BackupFailed if restic cannot succeed any more */

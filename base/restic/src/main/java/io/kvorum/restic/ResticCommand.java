@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -50,6 +51,7 @@ public final class ResticCommand {
     private String input = "";
     private int niceness = 10;
     private boolean retriesCrash;
+    private @Nullable Restic source;
 
     ResticCommand(Restic restic, List<String> arguments) {
         this.restic = restic;
@@ -92,6 +94,12 @@ public final class ResticCommand {
         return this;
     }
 
+    /** Sets the second repository of {@code copy} or {@code init}. */
+    public ResticCommand from(Restic repository) {
+        source = repository;
+        return this;
+    }
+
     public ResticCommand withInput(String text) {
         input = text;
         return this;
@@ -128,9 +136,11 @@ public final class ResticCommand {
     }
 
     private void runOnce() throws IOException, InterruptedException {
-        try (var gateway = new RestGateway(restic.files())) {
-            Command.Outcome outcome = command(gateway).stream(lines, () -> {
+        try (var gateway = new RestGateway(restic.files());
+                RestGateway second = source == null ? null : new RestGateway(source.files())) {
+            Command.Outcome outcome = command(gateway, second).stream(lines, () -> {
                 gateway.requireAvailable();
+                Optional.ofNullable(second).ifPresent(RestGateway::requireAvailable);
                 DiskReserve.MINIMUM.require(restic.scratch(), 0);
                 check.run();
             });
@@ -163,12 +173,17 @@ public final class ResticCommand {
         }
     }
 
-    private Command command(RestGateway gateway) {
+    private Command command(RestGateway gateway, @Nullable RestGateway second) {
         List<String> command = new ArrayList<>(List.of("sh", "-c", LIMITS, "restic", Integer.toString(niceness)));
         command.addAll(launcher);
         command.addAll(arguments);
         command.addAll(List.of("--json", "--pack-size=8", "--option=rest.connections=2", "--stuck-request-timeout=1h"));
-        Map<String, String> environment = new HashMap<>(gateway.environment());
+        Map<String, String> environment = new HashMap<>();
+        environment.put("RESTIC_REPOSITORY", gateway.repository());
+        if (source != null && second != null) {
+            environment.put("RESTIC_FROM_REPOSITORY", second.repository());
+            environment.put("RESTIC_FROM_PASSWORD", source.password());
+        }
         environment.put("PATH", Command.SYSTEM_PATH);
         environment.put("RESTIC_PASSWORD", restic.password());
         environment.put("RESTIC_CACHE_DIR", restic.scratch().resolve("cache").toString());

@@ -2,7 +2,6 @@ package io.kvorum.backups;
 
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupKeys;
-import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.restore.CopySelector;
 import io.kvorum.backups.restore.RestoreOrder;
@@ -92,9 +91,13 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
                         .formatted(
                                 name.isEmpty() ? "on-demand" : name,
                                 context.server().now().getEpochSecond());
-                yield lock.call(
-                        progress,
-                        () -> onEach(targets, "", progress, each -> each.save(full, BackupManifest.ON_DEMAND)));
+                var results = new TargetResults(context.settings(), progress);
+                lock.call(
+                                progress,
+                                () -> new BackupRound(context, BackupOccasion.onDemand(full), targets, _ -> false)
+                                        .save(progress))
+                        .forEach(results::add);
+                yield results.toJson("");
             }
             case "verify" -> lock.call(progress, () -> onEach(targets, name, progress, each -> each.verify(name)));
             case "prune", "prune-other-writers" ->

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,12 +50,14 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
         });
     }
 
-    Outcome save(String name, long slot) throws InterruptedException {
-        Outcome result = attempt((catalogue, outcome) -> {
+    /** Saves this target's part of a round. */
+    Outcome save(BackupRound round) throws InterruptedException {
+        var isSuspended = new AtomicBoolean();
+        Outcome result = attemptIn(round, (catalogue, outcome) -> {
             var pruning = new Pruning(context, catalogue, progress);
             pruning.makeRoom();
-            var run = new BackupRun(context, catalogue, progress);
-            BackupManifest saved = run.save(name, slot);
+            var run = new BackupRun(context, catalogue, round, progress);
+            BackupManifest saved = run.save();
             outcome.backups().add(saved);
             outcome.problems().addAll(run.problems());
             BackupHistory history = context.history(catalogue);
@@ -67,15 +70,20 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
                     .update(state -> withCopies(state, history)
                             .withSlot(done.orElse(state.slot()))
                             .withMark(catalogue.keys().mark()));
+            isSuspended.set(round.isSuspended());
+            round.copies().finish(target);
             outcome.problems().addAll(pruning.applyRetention());
         });
+        if (isSuspended.get() && !result.problems().isEmpty()) {
+            return result; // It remains due.
+        }
         if (counts(result)) {
             context.state(target)
                     .update(state -> state.attempted(context.server().now(), result.problems()));
         }
         if (result.problems().isEmpty()) {
             LOG.atInfo()
-                    .addKeyValue("name", name)
+                    .addKeyValue("name", round.occasion().name())
                     .addKeyValue("subject", target)
                     .log("backup saved");
         } else {
@@ -85,6 +93,27 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
                     .log("a backup failed or is incomplete");
         }
         return result;
+    }
+
+    /** Lets the other targets of a round copy the volumes that this one has already. */
+    Outcome offerCopies(BackupRound round) throws InterruptedException {
+        return attemptIn(
+                round, (catalogue, _) -> new BackupRun(context, catalogue, round, progress).offerEarlierCopies());
+    }
+
+    /** Keeps the target open while others copy from it, and lets none wait for it after a failure. */
+    private Outcome attemptIn(BackupRound round, Step step) throws InterruptedException {
+        try {
+            return attempt((catalogue, outcome) -> {
+                try {
+                    step.run(catalogue, outcome);
+                } finally {
+                    round.copies().finish(target);
+                }
+            });
+        } finally {
+            round.copies().enter(target, SharedCopies.Phase.DONE);
+        }
     }
 
     /** A restart of a node fails the operations that use it. They remain due, so the schedule repeats them after the rollout. */
@@ -98,7 +127,7 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
         Map<String, TargetState.Copy> copies = new TreeMap<>();
         for (SavedVolume volume :
                 line.isEmpty() ? List.<SavedVolume>of() : line.getFirst().volumes()) {
-            BackupRetention.newestWith(line, volume.name(), SavedVolume::hasGoodData)
+            BackupRetention.newestWith(line, volume.name(), SavedVolume::isSaved)
                     .flatMap(backup -> backup.volume(volume.name()))
                     .ifPresent(good -> copies.put(
                             good.name(),

@@ -1,9 +1,6 @@
 package io.kvorum.backups;
 
 import io.kvorum.backups.node.LocalVolume;
-import io.kvorum.backups.node.NodeJobs;
-import io.kvorum.backups.node.PerNode;
-import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.BackupManifest;
@@ -11,16 +8,13 @@ import io.kvorum.backups.repository.BackupWriter;
 import io.kvorum.backups.repository.ClusterRepository;
 import io.kvorum.backups.repository.SavedVolume;
 import io.kvorum.backups.repository.SpaceShares;
-import io.kvorum.backups.repository.UploadLog;
-import io.kvorum.backups.restore.RestoreRequest;
 import io.kvorum.backups.state.WriterRecord;
+import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.backups.storage.Location;
 import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.nodestate.NodeFile;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.DiskReserve;
-import io.kvorum.restic.Restic;
-import io.kvorum.restic.job.NodeJob;
 import io.kvorum.restic.job.VolumeResult;
 import io.kvorum.snapshot.PointInTimeContent;
 import io.kvorum.snapshot.SnapshotWriter;
@@ -34,13 +28,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -56,17 +46,18 @@ final class BackupRun {
 
     private final BackupContext context;
     private final BackupCatalogue catalogue;
+    private final BackupRound round;
     private final Consumer<String> progress;
     private final Map<String, SpaceShares> shares = new HashMap<>();
     private final List<String> problems = new ArrayList<>();
     /** The locations whose cluster repository works. */
     private final List<Location> locations = new ArrayList<>();
 
-    private final Map<String, SavedVolume> volumes = new ConcurrentHashMap<>();
     /** The hosts for which the repositories were selected, by node name. */
-    private final Map<String, String> holders = new ConcurrentHashMap<>();
+    private final Map<String, String> holders = new HashMap<>();
 
-    BackupRun(BackupContext context, BackupCatalogue catalogue, Consumer<String> progress) {
+    BackupRun(BackupContext context, BackupCatalogue catalogue, BackupRound round, Consumer<String> progress) {
+        this.round = round;
         this.context = context;
         this.catalogue = catalogue;
         this.progress = progress;
@@ -77,7 +68,8 @@ final class BackupRun {
     }
 
     /** A backup is saved even if some volumes fail. A repetition for the same scheduled time saves only those. */
-    BackupManifest save(String name, long slot) throws IOException, InterruptedException {
+    BackupManifest save() throws IOException, InterruptedException {
+        String name = round.occasion().name();
         progress.accept("saving the cluster data to " + catalogue.target().target());
         locations.addAll(catalogue.target().writable());
         BackupHistory history = history();
@@ -94,16 +86,26 @@ final class BackupRun {
                 context.server().clusterId(),
                 sequence,
                 context.server().now(),
-                slot,
+                round.occasion().slot(),
                 context.server().content() != null,
                 List.of(),
                 null);
         writeContent();
-        List<SavedVolume> due = listVolumes(draft, history);
+        offerEarlierCopies();
+        List<SavedVolume> entries = entries(firstVolumes(problems), draft);
+        List<SavedVolume> due = included(entries, history);
         onEachLocation(location -> shares.put(location.server(), SpaceShares.of(location, due)));
-        PerNode.run(due, volume -> volume.source().node(), (node, entries) -> saveOn(node, entries, sequence));
+        List<SavedVolume> saved = new VolumeTransfers(
+                        context,
+                        catalogue,
+                        round,
+                        new VolumeTransfers.Draft(sequence, history.line(), locations, shares, holders),
+                        progress)
+                .run(due);
         BackupManifest manifest = complete(
-                draft.withVolumes(volumes.values().stream()
+                draft.withVolumes(Stream.concat(
+                                saved.stream(),
+                                entries.stream().filter(each -> each.source().excluded()))
                         .sorted(Comparator.comparing(SavedVolume::claim).thenComparing(SavedVolume::name))
                         .toList()),
                 history);
@@ -166,17 +168,41 @@ final class BackupRun {
                 BundleContent.of(catalogue.keys().token(), directories).toBytes());
     }
 
-    /** Enters all volumes, and returns those that a node must save. */
-    private List<SavedVolume> listVolumes(BackupManifest draft, BackupHistory history) throws IOException {
-        List<String> damaged = context.state(catalogue.target().target()).read().damaged();
-        List<String> restoring = context.restores().read().waiting().stream()
-                .map(RestoreRequest::volume)
-                .toList();
-        Optional<BackupManifest> attempt = history.own().stream()
+    /** Offers the volumes that the target has already for this scheduled time, so that no node saves them again. */
+    void offerEarlierCopies() throws IOException {
+        BackupTarget target = catalogue.target().target();
+        Optional<BackupManifest> attempt = context.history(catalogue).own().stream()
                 .findFirst()
-                .filter(each -> each.slot() == draft.slot() && each.slot() != BackupManifest.ON_DEMAND);
-        List<SavedVolume> due = new ArrayList<>();
-        for (LocalVolume listed : firstVolumes()) {
+                .filter(each ->
+                        round.occasion().continues(each, context.server().now()));
+        if (attempt.isEmpty()) {
+            return;
+        }
+        for (SavedVolume entry : entries(firstVolumes(new ArrayList<>()), attempt.get())) {
+            Optional<SavedVolume> done = attempt.get()
+                    .volume(entry.name())
+                    .filter(each ->
+                            each.result().error().isEmpty() && each.repository().equals(entry.repository()));
+            if (done.isPresent()) {
+                catalogue
+                        .locate(done.get())
+                        .map(location -> catalogue.target().restic(location, entry.repository(), entry.password()))
+                        .ifPresent(restic -> round.copies()
+                                .offer(VolumeTransfers.offer(
+                                        target,
+                                        done.get(),
+                                        restic,
+                                        attempt.get().sequence(),
+                                        false)));
+            }
+        }
+    }
+
+    /** Selects the node and the repository of each volume. */
+    private List<SavedVolume> entries(List<LocalVolume> volumes, BackupManifest backup) throws IOException {
+        List<String> damaged = context.state(catalogue.target().target()).read().damaged();
+        List<SavedVolume> entries = new ArrayList<>();
+        for (LocalVolume listed : volumes) {
             LocalVolume volume = listed.volume().isShared() && !context.site().isReady(listed.node())
                     ? listed.on(
                             context.site().nodeFor(List.of(listed), List.of()).orElse(""))
@@ -184,24 +210,18 @@ final class BackupRun {
             String name = volume.volume().name();
             String holder =
                     holders.computeIfAbsent(volume.node(), context.server().holders());
-            String repository = catalogue.keys().repository(draft.cluster(), holder, name, damaged);
-            var entry = new SavedVolume(
-                    volume, repository, catalogue.keys().password(repository), draft.time(), VolumeResult.of(name, ""));
-            Optional<SavedVolume> done = attempt.flatMap(each -> each.volume(name))
-                    .filter(each ->
-                            each.result().error().isEmpty() && each.repository().equals(repository));
-            if (volume.excluded()) {
-                enter(entry);
-            } else if (done.isPresent() && catalogue.locate(done.get()).isPresent()) {
-                enter(done.get());
-            } else if (restoring.contains(name)) {
-                enter(entry.failed("it is waiting for a restore"));
-            } else if (!context.site().isReady(volume.node())) {
-                enter(entry.failed("node %s is not Ready".formatted(volume.node())));
-            } else {
-                due.add(entry);
-            }
+            String repository = catalogue.keys().repository(backup.cluster(), holder, name, damaged);
+            entries.add(new SavedVolume(
+                    volume,
+                    repository,
+                    catalogue.keys().password(repository),
+                    backup.time(),
+                    VolumeResult.of(name, "")));
         }
+        return entries;
+    }
+
+    private static List<SavedVolume> included(List<SavedVolume> entries, BackupHistory history) {
         // The volumes that need the most time get what the others have left.
         Map<String, Long> sizes = history.line().stream()
                 .limit(1)
@@ -209,12 +229,14 @@ final class BackupRun {
                 .collect(Collectors.toMap(
                         SavedVolume::name,
                         each -> each.hasData() ? each.result().bytes() : Long.MAX_VALUE));
-        due.sort(Comparator.comparing(each -> sizes.getOrDefault(each.name(), Long.MAX_VALUE - 1)));
-        return due;
+        return entries.stream()
+                .filter(each -> !each.source().excluded())
+                .sorted(Comparator.comparingLong(each -> sizes.getOrDefault(each.name(), Long.MAX_VALUE - 1)))
+                .toList();
     }
 
     /** Beyond the limit, the namespaces with the most volumes lose their newest ones. */
-    private List<LocalVolume> firstVolumes() throws IOException {
+    private List<LocalVolume> firstVolumes(List<String> notes) throws IOException {
         List<LocalVolume> all = context.site().volumes();
         if (all.size() <= MAX_VOLUMES) {
             return all;
@@ -229,61 +251,9 @@ final class BackupRun {
                 .sorted(Comparator.comparing(
                         each -> ranks.getOrDefault(each.volume().name(), 0)))
                 .toList();
-        problems.add("%d volumes are not saved, such as %s, because a backup has at most %d"
+        notes.add("%d volumes are not saved, such as %s, because a backup has at most %d"
                 .formatted(all.size() - MAX_VOLUMES, ranked.getLast().volume().claimKey(), MAX_VOLUMES));
         return ranked.subList(0, MAX_VOLUMES);
-    }
-
-    private void saveOn(String node, List<SavedVolume> entries, long sequence) throws InterruptedException {
-        Map<SavedVolume, Restic> repositories = new LinkedHashMap<>();
-        List<NodeJobs.Assignment> assignments = new ArrayList<>();
-        for (SavedVolume entry : entries) {
-            try {
-                Location location = catalogue
-                        .target()
-                        .locationFor(SiteInventory.nodesOf(entry.source()), entry.repository(), locations);
-                Restic restic = catalogue.target().restic(location, entry.repository(), entry.password());
-                context.setup().prepare(restic);
-                repositories.put(entry, restic);
-                assignments.add(new NodeJobs.Assignment(
-                        new NodeJob.Item(entry.source().volume(), entry.password(), null),
-                        Objects.requireNonNull(shares.get(location.server()))
-                                .limit(new UploadLog(restic.files()).recording(sequence), entry)));
-            } catch (IOException | EnvironmentFailed e) {
-                enter(entry.failed(BackupFailed.describe(e)));
-            }
-        }
-        if (!context.server().holders().apply(node).equals(holders.get(node))) {
-            repositories.keySet().forEach(entry -> enter(entry.failed("another host has joined as node " + node)));
-            return;
-        }
-        progress.accept("saving the volumes of node " + node);
-        Iterator<VolumeResult> results = context.jobs()
-                .run(node, NodeJob.Kind.BACKUP, assignments, progress)
-                .iterator();
-        for (Map.Entry<SavedVolume, Restic> each : repositories.entrySet()) {
-            enter(confirmed(each.getKey().with(results.next()), each.getValue(), sequence));
-        }
-    }
-
-    private static SavedVolume confirmed(SavedVolume entry, Restic restic, long sequence) throws InterruptedException {
-        try {
-            if (!entry.result().error().isEmpty()) {
-                new UploadLog(restic.files()).discardIfUnreadable(sequence, restic);
-            }
-            boolean isPlausible = entry.hasData()
-                    ? restic.files()
-                            .size("snapshots/" + entry.result().snapshot())
-                            .isPresent()
-                    : !entry.result().error().isEmpty();
-            return isPlausible ? entry : entry.failed("the node reported a snapshot that the target does not have");
-        } catch (IOException | BackupFailed e) {
-            return entry.failed(BackupFailed.describe(e));
-        }
-    }
-
-    private void enter(SavedVolume volume) {
-        volumes.put(volume.name(), volume);
     }
 
     private interface LocationStep {

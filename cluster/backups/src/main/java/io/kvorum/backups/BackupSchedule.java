@@ -7,6 +7,7 @@ import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.model.task.Backoff;
 import io.kvorum.restic.BackupFailed;
+import io.kvorum.snapshot.schedule.CronTimes;
 import io.kvorum.snapshot.schedule.SaveRules;
 import io.kvorum.snapshot.schedule.SaveSchedule;
 import io.kvorum.store.StoreException;
@@ -35,6 +36,7 @@ final class BackupSchedule implements AutoCloseable {
 
     private final BackupContext context;
     private final ClusterLock lock;
+    private final Optional<CronTimes> times;
     private final SaveSchedule task;
     /** The remaining fields belong to the task, and to the operation for which it waits. */
     private final Map<BackupTarget, Long> savedNanos = new HashMap<>();
@@ -45,12 +47,13 @@ final class BackupSchedule implements AutoCloseable {
     BackupSchedule(BackupContext context, ClusterLock lock) {
         this.context = context;
         this.lock = lock;
+        this.times = context.settings().schedule(context.server().caHash());
         this.task = new SaveSchedule(
                 BackgroundTask.named("backup-schedule")
                         .deadline(Duration.ofDays(7))
                         .expecting(BackupFailed.class, IOException.class, StoreException.class)
                         .backoff(Duration.ofSeconds(20), Duration.ofMinutes(2)),
-                context.settings().schedule(context.server().caHash()),
+                times,
                 context.server().clock(),
                 this::runDue);
     }
@@ -104,27 +107,64 @@ final class BackupSchedule implements AutoCloseable {
                     target,
                     state -> !state.mark().equals(keys.mark()),
                     () -> problems.addAll(operations.replaceToken().problems()));
-            if (context.isAtRest(target)) {
-                continue;
-            }
-            if (slot.isPresent()
-                    && hasRunFor(context.restores().peek().waiting().isEmpty() ? START_DELAY : Duration.ofHours(1))) {
+        }
+        if (slot.isPresent()
+                && hasRunFor(context.restores().peek().waiting().isEmpty() ? START_DELAY : Duration.ofHours(1))) {
+            saveDue(targets);
+        }
+        Duration interval = context.server().snapshots().restoreTestInterval();
+        for (BackupTarget target : targets) {
+            if (!context.isAtRest(target) && (hasRunFor(SaveRules.FIRST_TEST_DELAY) || hasRunFor(interval))) {
                 runIf(
                         target,
-                        state -> isBackupDue(state, slot.getAsLong(), now()) || isFromTheFuture(target, state),
-                        () -> {
-                            savedNanos.put(target, System.nanoTime());
-                            return operations.save("scheduled-" + now().getEpochSecond(), slot.getAsLong());
-                        });
-            }
-            Duration interval = context.server().snapshots().restoreTestInterval();
-            if (hasRunFor(SaveRules.FIRST_TEST_DELAY) || hasRunFor(interval)) {
-                runIf(target, state -> isTestDue(state, interval, now()), () -> operations.verify(""));
+                        state -> isTestDue(state, interval, now()),
+                        () -> new BackupOperations(context, target, _ -> {}).verify(""));
             }
         }
         if (!problems.isEmpty()) {
             throw new BackupFailed("the new token does not open the backups yet: " + problems.getFirst());
         }
+    }
+
+    /** Saves one backup to all targets that need one. */
+    private void saveDue(List<BackupTarget> targets) throws InterruptedException {
+        Predicate<BackupTarget> needsBackup =
+                target -> needsBackup(target, context.state(target).peek());
+        if (!lock.isIdle()
+                || targets.stream().noneMatch(needsBackup)
+                || context.server().isRestartingNodes().getAsBoolean()) {
+            return;
+        }
+        lock.call(_ -> {}, () -> {
+            Instant now = now();
+            long slot = slot(now);
+            List<BackupTarget> due = targets.stream()
+                    .filter(target -> needsBackup(target, context.state(target).read()))
+                    .toList();
+            boolean isFirstAttempt = due.stream()
+                    .anyMatch(target -> isFirstAttempt(context.state(target).read(), slot));
+            due.forEach(target -> savedNanos.put(target, System.nanoTime()));
+            var occasion = BackupOccasion.scheduled(
+                    times.orElseThrow(), context.settings().isNightly(), slot, isFirstAttempt, now);
+            return new BackupRound(context, occasion, due, needsBackup).save(_ -> {});
+        });
+    }
+
+    private boolean needsBackup(BackupTarget target, TargetState state) {
+        try {
+            return !context.isAtRest(target)
+                    && (isBackupDue(state, slot(now()), now()) || isFromTheFuture(target, state));
+        } catch (IOException e) {
+            throw new BackupFailed(BackupFailed.describe(e), e);
+        }
+    }
+
+    static boolean isFirstAttempt(TargetState state, long slot) {
+        return state.slot() < slot && state.backup().time().getEpochSecond() < slot;
+    }
+
+    private long slot(Instant now) {
+        return SaveSchedule.slot(times.orElseThrow(), now);
     }
 
     /** After a clock correction, one backup resets the schedule. Servers whose clocks disagree must not repeat that forever. */

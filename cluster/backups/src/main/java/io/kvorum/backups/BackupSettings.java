@@ -34,15 +34,21 @@ public record BackupSettings(
     /** Stands for the default schedule. */
     public static final String SPREAD = "default";
 
+    boolean isNightly() {
+        return cron.equals(SPREAD);
+    }
+
     public boolean isDefault(BackupTarget target) {
         return hasDefault && target.isPeers();
     }
 
-    /** By default, clusters save at different times, so that they do not all use one bucket or link at once. */
+    /**
+     * By default, a cluster saves each night between 01:00 and 04:00 in the host's time zone. The times differ, so that clusters do not all
+     * use one bucket or link at once.
+     */
     Optional<CronTimes> schedule(String caHash) {
-        int minutes = Math.floorMod(caHash.hashCode(), 5 * 60 + 30) + 30;
-        String text =
-                cron.equals(SPREAD) ? "%d %d,%d * * *".formatted(minutes % 60, minutes / 60, minutes / 60 + 12) : cron;
+        int minutes = Math.floorMod(caHash.hashCode(), 3 * 60) + 60;
+        String text = isNightly() ? "%d %d * * *".formatted(minutes % 60, minutes / 60) : cron;
         return text.isEmpty() ? Optional.empty() : Optional.of(CronTimes.parse(text, ZoneId.systemDefault()));
     }
 }

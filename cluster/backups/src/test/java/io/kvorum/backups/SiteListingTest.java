@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,7 @@ final class SiteListingTest {
     }
 
     @Test
-    void clustersHaveDifferentDefaultSchedules() {
+    void clustersSaveAtDifferentTimesOfTheNight() {
         var settings = new BackupSettings(
                 List.of(),
                 false,
@@ -83,8 +84,11 @@ final class SiteListingTest {
         assertThat(IntStream.range(0, 200)
                         .mapToObj(id -> settings.schedule(Sha256.hex("ca" + id))
                                 .orElseThrow()
-                                .next(NOW))
+                                .next(NOW)
+                                .orElseThrow()
+                                .atZone(ZoneId.systemDefault()))
                         .distinct())
-                .hasSizeGreaterThan(120);
+                .hasSizeGreaterThan(100)
+                .allSatisfy(time -> assertThat(time.getHour()).isBetween(1, 3));
     }
 }

@@ -16,19 +16,22 @@ import java.util.function.Consumer;
 
 /**
  * Saves volumes that share pods, all as of one point in time: a live pass over each, and then a final pass between the pods' hooks, or
- * with the pods frozen. If the final pass fails, the result is the live copy with the reason. Not thread-safe.
+ * with the pods frozen. If the final pass fails, the result is the live copy with the reason. If the job allows no freeze, the result is
+ * the live copy too, which is consistent if nothing has changed meanwhile. Not thread-safe.
  */
 final class GroupBackup {
     private static final int ATTEMPTS = 2;
 
     private final JobContext context;
     private final List<NodeJob.Item> items;
+    private final long jobStartNanos;
     private final List<VolumePasses> volumes = new ArrayList<>();
 
     /** A final snapshot whose files are not uploaded yet. */
     private record Spooled(VolumePasses volume, String snapshot, UploadSpool spool) {}
 
-    private GroupBackup(JobContext context, List<NodeJob.Item> items) {
+    private GroupBackup(JobContext context, List<NodeJob.Item> items, long jobStartNanos) {
+        this.jobStartNanos = jobStartNanos;
         this.context = context;
         this.items = items;
     }
@@ -36,10 +39,11 @@ final class GroupBackup {
     /** @param onResults gets the results of each group as soon as it ends */
     static List<VolumeResult> saveAll(JobContext context, Duration limit, Consumer<List<VolumeResult>> onResults)
             throws InterruptedException {
+        long start = System.nanoTime();
         Map<String, VolumeResult> all = new LinkedHashMap<>();
         new TimeShares<List<NodeJob.Item>>(limit, System::nanoTime)
                 .run(context.groups(), group -> group.getFirst().volume().namespace(), (group, deadline) -> {
-                    List<VolumeResult> results = new GroupBackup(context, group).saveOrFail(deadline);
+                    List<VolumeResult> results = new GroupBackup(context, group, start).saveOrFail(deadline);
                     // A second attempt that fails must not hide the live copy of the first.
                     results.forEach(result -> all.merge(
                             result.volume(),
@@ -71,6 +75,17 @@ final class GroupBackup {
             for (VolumePasses volume : volumes) {
                 volume.runLive();
             }
+            if (!mayFreeze()) {
+                if (areUnchanged()) {
+                    return liveResults(startedPods().isEmpty() ? VolumeResult.UNUSED : VolumeResult.UNCHANGED);
+                }
+                if (attempt == ATTEMPTS - 1) {
+                    return liveResults(VolumeResult.LIVE);
+                }
+                // The next pass must not take the timestamps that this one has set for changes.
+                Thread.sleep(VolumePasses.TIME_RESOLUTION.plusMillis(50));
+                continue;
+            }
             try {
                 Optional<List<VolumeResult>> results = runFinal();
                 if (results.isPresent()) {
@@ -83,9 +98,31 @@ final class GroupBackup {
             }
         }
         String error = "the copy may be inconsistent: " + reason;
-        return volumes.stream()
-                .map(volume -> volume.liveResult().withError(error))
+        return liveResults(VolumeResult.LIVE).stream()
+                .map(result -> result.withError(error))
                 .toList();
+    }
+
+    /** One volume's permission suffices, because all are saved as of the same moment. */
+    private boolean mayFreeze() {
+        long elapsed = Duration.ofNanos(System.nanoTime() - jobStartNanos).toSeconds();
+        return items.stream()
+                .map(NodeJob.Item::freezeWithinSeconds)
+                .anyMatch(limit -> limit == null || elapsed < limit);
+    }
+
+    /** All passes have ended before the first check, so the copies are of that one moment. */
+    private boolean areUnchanged() throws InterruptedException {
+        for (VolumePasses volume : volumes) {
+            if (!volume.isUnchanged()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private List<VolumeResult> liveResults(String consistency) {
+        return volumes.stream().map(volume -> volume.liveResult(consistency)).toList();
     }
 
     /** Returns empty if a pod started meanwhile. */

@@ -20,6 +20,9 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** The restic runs over one volume, each of which reads only the files that changed since the previous one. Not thread-safe. */
 final class VolumePasses {
+    /** Some file systems store times in whole seconds. */
+    static final Duration TIME_RESOLUTION = Duration.ofSeconds(1);
+
     private static final Duration SHORT_PASS = Duration.ofSeconds(30);
     private static final Duration COMMAND_LIMIT = Duration.ofHours(1);
     private static final int MAX_LIVE_PASSES = 3;
@@ -33,6 +36,7 @@ final class VolumePasses {
     private final Runnable deadline;
     private String liveSnapshot = "";
     private long bytes;
+    private boolean isComplete;
 
     /** @param deadline throws when the volume has used its time */
     VolumePasses(JobContext context, NodeJob.Item item, Runnable deadline) throws IOException {
@@ -52,10 +56,9 @@ final class VolumePasses {
     void runLive() throws IOException, InterruptedException {
         for (int pass = 0; pass < MAX_LIVE_PASSES; pass++) {
             Files.writeString(marker, "started");
-            // Some file systems store times in whole seconds.
             Files.setLastModifiedTime(
                     marker,
-                    FileTime.from(Files.getLastModifiedTime(marker).toInstant().minusSeconds(1)));
+                    FileTime.from(Files.getLastModifiedTime(marker).toInstant().minus(TIME_RESOLUTION)));
             sync(directory);
             long start = System.nanoTime();
             // restic 0.18.0 crashes if a pod deletes a directory just before restic lists it.
@@ -66,6 +69,19 @@ final class VolumePasses {
             }
         }
         bytes = diskUsage(directory);
+    }
+
+    /**
+     * Returns true if the live copy equals the directory, because no inode has changed since the pass began. The sync before the pass has
+     * made the next write to each memory-mapped page change a timestamp too.
+     */
+    boolean isUnchanged() throws InterruptedException {
+        var changed = new StringBuilder();
+        Command.Outcome search =
+                hostCommand(
+                        "find", directory.toString(), "-cnewer", marker.toString(), "-printf", "changed\\n", "-quit")
+                        .stream(changed::append);
+        return isComplete && search.succeeded() && changed.isEmpty();
     }
 
     static long diskUsage(Path directory) throws InterruptedException {
@@ -128,8 +144,9 @@ final class VolumePasses {
                 item.volume().name(), snapshot, consistency, bytes, freeze.toMillis(), "", position, "");
     }
 
-    VolumeResult liveResult() {
-        return result(liveSnapshot, VolumeResult.LIVE, Duration.ZERO);
+    /** Returns the result of the last live pass. */
+    VolumeResult liveResult(String consistency) {
+        return result(liveSnapshot, item.volume().isShared() ? VolumeResult.LIVE : consistency, Duration.ZERO);
     }
 
     private ResticCommand command(Restic repository) {
@@ -146,6 +163,7 @@ final class VolumePasses {
 
     private String run(ResticCommand command, boolean mayMissFiles) throws IOException, InterruptedException {
         var snapshot = new AtomicReference<String>();
+        isComplete = true;
         try {
             command.onMessage(context.reporter("saving", item)
                             .andThen(message ->
@@ -155,6 +173,7 @@ final class VolumePasses {
             if (!mayMissFiles || e.exitCode() != ResticFailed.INCOMPLETE) {
                 throw e;
             }
+            isComplete = false;
         }
         return Optional.ofNullable(snapshot.get())
                 .orElseThrow(() -> new BackupFailed("restic did not report its snapshot"));

@@ -19,9 +19,9 @@ final class BackupOptions {
     private static final Option<Boolean> DISABLE_DEFAULT = GROUP.flag("backup-disable-default", OptionType.BOOLEAN)
             .help("Do not back up volumes to the servers' disks, unless --backup-target names peers");
     private static final Option<String> CRON = GROUP.flag("backup-schedule-cron", OptionType.CRON)
-            .computedDefault("30 */12 * * *")
+            .computedDefault("0 1 * * *")
             .help(
-                    "Backup schedule in cron format; by default, each cluster shifts it by a fixed time of less than six hours");
+                    "Backup schedule in cron format; by default, each cluster shifts it by a fixed time of less than three hours");
     private static final Option<Boolean> DISABLE_SCHEDULE =
             GROUP.flag("backup-disable-schedule", OptionType.BOOLEAN).help("Save backups only on demand");
     private static final Option<Integer> RETENTION = GROUP.flag("backup-retention", OptionType.COUNT)

@@ -70,9 +70,21 @@ public record NodeJob(Kind kind, List<Item> items, long limitSeconds) {
         }
     }
 
-    /** A volume and the password of its repository. */
+    /**
+     * A volume and the password of its repository.
+     *
+     * @param freezeWithinSeconds the time from the start of a backup in which it may freeze the volume's pods and run their hooks; null
+     *     for no limit
+     */
     public record Item(
-            Volume volume, String password, @Nullable Restore restore) {
+            Volume volume,
+            String password,
+            @Nullable Restore restore,
+            @Nullable Long freezeWithinSeconds) {
+        public Item(Volume volume, String password, @Nullable Restore restore) {
+            this(volume, password, restore, null);
+        }
+
         @Override
         public String toString() {
             return volume.name();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The result of a job for one volume.
  *
  * @param snapshot the ID of the new restic snapshot, if any
- * @param consistency {@link #FROZEN}, {@link #HOOK}, {@link #UNUSED} or {@link #LIVE}, if there is a snapshot
+ * @param consistency {@link #FROZEN}, {@link #HOOK}, {@link #UNUSED}, {@link #UNCHANGED} or {@link #LIVE}, if there is a snapshot
  * @param bytes the disk space that the volume uses
  * @param error empty on success; with a snapshot, the reason why it is not of one point in time
  * @param position of the saved directory; null if it was not recorded
@@ -25,6 +25,7 @@ public record VolumeResult(
     public static final String FROZEN = "frozen";
     public static final String HOOK = "hook";
     public static final String UNUSED = "unused";
+    public static final String UNCHANGED = "unchanged";
     public static final String LIVE = "live";
     public static final String KEPT = "kept";
     public static final String REPLACED = "replaced";
@@ -50,6 +51,10 @@ public record VolumeResult(
     /** The result of a restore or clean-up that has succeeded. */
     public static VolumeResult done(String volume, String action) {
         return new VolumeResult(volume, "", "", 0, 0, "", null, action);
+    }
+
+    public VolumeResult withSnapshot(String id) {
+        return new VolumeResult(volume, id, consistency, bytes, freezeMillis, error, position, action);
     }
 
     public VolumeResult withError(String reason) {

@@ -3,6 +3,7 @@ package io.kvorum.backups.repository;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.RepositoryFiles;
 import io.kvorum.restic.Restic;
+import io.kvorum.restic.ResticCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -26,13 +27,22 @@ public final class RepositorySetup {
 
     /** Creates the repository if it does not exist. Removes stale locks, also those that restic would keep because of a wrong clock. */
     public void prepare(Restic restic) throws IOException, InterruptedException {
+        prepare(restic, restic.command("init"));
+    }
+
+    /** Like {@link #prepare}, but a new repository splits files as the model does, so that copies between the two share their data. */
+    public void prepareLike(Restic restic, Restic model) throws IOException, InterruptedException {
+        prepare(restic, restic.command("init", "--copy-chunker-params").from(model));
+    }
+
+    private void prepare(Restic restic, ResticCommand creation) throws IOException, InterruptedException {
         RepositoryFiles files = restic.files();
         if (files.size("config").isEmpty()) {
             if (!files.list("snapshots").isEmpty()) {
                 throw new BackupFailed("a repository in the target has lost its file config; run k3s backup verify");
             }
             deleteAll(files, "keys"); // of an interrupted creation
-            restic.command("init").run();
+            creation.run();
         }
         if (lockSeenNanos.size() > MAX_LOCKS) {
             lockSeenNanos.clear();

@@ -20,6 +20,11 @@ public record SavedVolume(LocalVolume source, String repository, String password
 
     /** Returns true if it has data, with the best consistency that the volume allows. */
     public boolean hasGoodData() {
+        return isSaved() && (source.volume().isShared() || !result.consistency().equals(VolumeResult.LIVE));
+    }
+
+    /** Returns true if it has good data, or a live copy from a backup that was not allowed to freeze the pods. */
+    public boolean isSaved() {
         return hasData() && (result.error().isEmpty() || !result.consistency().equals(VolumeResult.LIVE));
     }
 

@@ -25,6 +25,11 @@ public record BackupTarget(String text) {
         return text.startsWith("s3");
     }
 
+    /** Orders the kinds of targets by the expected speed of their link, the fastest first. */
+    public int distance() {
+        return isPeers() ? 0 : isS3() ? 2 : 1;
+    }
+
     /**
      * Returns the settings of an S3 target. Without a bucket of its own, it is the folder {@code backups} beside the snapshots.
      *

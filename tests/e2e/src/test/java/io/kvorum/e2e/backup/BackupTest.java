@@ -62,14 +62,19 @@ class BackupTest {
 
     @Test
     @Order(2)
-    void aBackupFreezesThePodAndRunsItsPostHook() {
-        site.run(MOUNT
-                + "; kubectl annotate pod till 'post.hook.backup.velero.io/command=[\"touch\", \"/data/later\"]'");
+    void aBackupFreezesThePodAndRunsItsPostHookOnceForAllTargets() {
+        site.run(
+                MOUNT
+                        + "; kubectl annotate pod till 'post.hook.backup.velero.io/command=[\"sh\", \"-c\", \"echo run >>/data/later\"]'");
 
         saved = site.json("k3s backup save");
 
         assertThat(saved.findValuesAsString("consistency")).containsExactly("frozen", "frozen");
-        assertThat(site.run("kubectl exec till -- ls /data")).contains("later");
+        assertThat(site.run("kubectl exec till -- cat /data/later")).isEqualTo("run");
+        assertThat(site.json("k3s backup list --backup-target peers "
+                                + saved.at("/backups/0/name").asString())
+                        .findValuesAsString("freezeMillis"))
+                .isEqualTo(saved.findValuesAsString("freezeMillis"));
         site.awaitOutput("k3s status", "2 of 2 volumes");
         assertThat(site.run("kubectl get --raw /metrics"))
                 .containsPattern("kvorum_backup_volume_last_success_timestamp_seconds.*till-data.* [1-9]");
