@@ -23,9 +23,14 @@ public final class NodeProxyRequest {
 
     /** @throws KubernetesClientException unless the response is complete and has the status 200 */
     public static String send(KubernetesClient client, String method, String path) {
+        return send(client, method, path, MAX_BYTES);
+    }
+
+    public static String send(KubernetesClient client, String method, String path, int maxBytes) {
         LocalRequest local = Objects.requireNonNull(LocalRequest.of(client), "the client must be in-process");
         try {
-            return BoundedCall.start(DEADLINE, () -> read(local, method, path)).result();
+            return BoundedCall.start(DEADLINE, () -> read(local, method, path, maxBytes))
+                    .result();
         } catch (ExecutionException e) {
             throw switch (e.getCause()) {
                 case KubernetesClientException rejected -> rejected;
@@ -39,11 +44,11 @@ public final class NodeProxyRequest {
         }
     }
 
-    private static String read(LocalRequest local, String method, String path) throws IOException {
+    private static String read(LocalRequest local, String method, String path, int maxBytes) throws IOException {
         try (LocalCall.Response response = local.open(method, path, "*/*")) {
-            byte[] body = response.body().readNBytes(MAX_BYTES + 1);
-            if (body.length > MAX_BYTES) {
-                throw new IOException("the response is longer than %d bytes".formatted(MAX_BYTES));
+            byte[] body = response.body().readNBytes(maxBytes + 1);
+            if (body.length > maxBytes) {
+                throw new IOException("the response is longer than %d bytes".formatted(maxBytes));
             }
             if (response.status() != 200) {
                 throw LocalRequest.rejected(method + " " + path, response.status(), body);

@@ -1,14 +1,18 @@
 package io.kvorum.localpath;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.NodeProxyRequest;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.objects.NodeState;
+import io.kvorum.client.volume.KeptVolumes;
 import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.client.volume.VolumeMatch;
+import java.net.HttpURLConnection;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -49,18 +53,57 @@ final class NodeDirectories {
         }
     }
 
-    /** Deletes a volume's directory on the node. Succeeds if the directory does not exist. */
-    void remove(PersistentVolume volume, String node, String path) {
+    /** Deletes a volume's directory on the node, which keeps the data unless the volume opts out. Succeeds if the directory does not exist. */
+    void remove(PersistentVolume volume, String node, String path, Optional<DeletedClaims.LastState> claim) {
         VolumeDirectory place = paths.placeOf(path);
-        if (helperPods.isCustom(HelperPods.Script.TEARDOWN)) {
+        boolean isKept = KeptVolumes.isKept(volume, claim.map(DeletedClaims.LastState::optsOut));
+        boolean hasScript = helperPods.isCustom(HelperPods.Script.TEARDOWN);
+        if (isKept) {
+            keep(
+                    volume,
+                    node,
+                    place,
+                    "&leave=%b&labels=%s"
+                            .formatted(
+                                    hasScript,
+                                    encoded(claim.map(DeletedClaims.LastState::labels)
+                                            .orElse("{}"))));
+        }
+        if (hasScript) {
             long bytes = Quantity.getAmountInBytes(
                             volume.getSpec().getCapacity().get("storage"))
                     .longValue();
             boolean isOnShare = VolumeMatch.requiredNodes(volume).isEmpty();
             helperPods.tearDown(
                     new HelperPods.Target(volume.getMetadata().getName(), node, place, bytes, isOnShare), volume);
-        } else {
-            send("DELETE", node, place, "");
+        } else if (!isKept) {
+            send("DELETE", node, place, "&erase=true");
+        }
+    }
+
+    /** A kubelet of an earlier release would erase the data, so the deletion waits for its upgrade. */
+    private void keep(PersistentVolume volume, String node, VolumeDirectory place, String parameters) {
+        ObjectReference claim = volume.getSpec().getClaimRef();
+        paths.publishIfDefault(place.root());
+        try {
+            NodeProxyRequest.send(
+                    client,
+                    "DELETE",
+                    path(node, "keptVolumes", place)
+                            + parameters
+                            + "&id=%s&claim=%s&volume=%s"
+                                    .formatted(
+                                            encoded(volume.getMetadata().getUid()),
+                                            encoded(claim.getNamespace() + "/" + claim.getName()),
+                                            encoded(KeptVolumes.describe(volume))));
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_NOT_FOUND) {
+                throw e;
+            }
+            throw new IllegalStateException(
+                    "the node %s cannot keep a deleted volume; upgrade it, or erase the data with k3s backup erase --claim %s/%s"
+                            .formatted(node, claim.getNamespace(), claim.getName()),
+                    e);
         }
     }
 
@@ -79,7 +122,7 @@ final class NodeDirectories {
 
     private String send(String method, String node, VolumeDirectory place, String parameters) {
         paths.publishIfDefault(place.root());
-        return NodeProxyRequest.send(client, method, path(node, place) + parameters);
+        return NodeProxyRequest.send(client, method, path(node, "localVolumes", place) + parameters);
     }
 
     private static boolean isLimited(String answer) {
@@ -104,8 +147,8 @@ final class NodeDirectories {
     }
 
     /** Returns the request path for a volume directory on the node. */
-    private static String path(String node, VolumeDirectory place) {
-        String agent = "/api/v1/nodes/%s/proxy/localVolumes/".formatted(node);
+    private static String path(String node, String endpoint, VolumeDirectory place) {
+        String agent = "/api/v1/nodes/%s/proxy/%s/".formatted(node, endpoint);
         return place.isNamedAfterVolume()
                 ? agent + "%s?in=%s".formatted(place.name(), encoded(place.root()))
                 : agent + "named?root=%s&folder=%s".formatted(encoded(place.root()), encoded(place.name()));

@@ -20,8 +20,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes a released volume with the reclaim policy Delete, including volumes that K3s provisioned. Deletes the directory first; a
- * finalizer keeps the object until then. One thread per volume.
+ * Deletes a released volume with the reclaim policy Delete, including volumes that K3s provisioned. Its node first sets the directory aside;
+ * a finalizer keeps the object until then. One thread per volume.
  */
 final class VolumeDeleter {
     /** The standard finalizer of external provisioners. K3s's provisioner removes it. */
@@ -34,6 +34,7 @@ final class VolumeDeleter {
     private final NodeDirectories directories;
     private final EventRecorder events;
     private final Informer<PersistentVolume> volumes;
+    private final DeletedClaims claims;
     private final InstantSource clock;
 
     VolumeDeleter(
@@ -46,6 +47,7 @@ final class VolumeDeleter {
         this.directories = directories;
         this.events = events;
         this.volumes = informers.of(PersistentVolume.class);
+        this.claims = new DeletedClaims(informers.of(PersistentVolumeClaim.class));
         this.clock = clock;
         volumes.addIndex(
                 BY_DIRECTORY,
@@ -141,7 +143,7 @@ final class VolumeDeleter {
     }
 
     /**
-     * Records in the volume's status that the irreversible deletion of its data starts. This write succeeds only while this server is
+     * Records in the volume's status that the deletion of its data starts. This write succeeds only while this server is
      * the leader and has quorum. Returns the current volume; empty if it is no longer to be deleted, for example because a user has
      * reclaimed it.
      */
@@ -198,7 +200,7 @@ final class VolumeDeleter {
         }
         if (path.isPresent() && node.isPresent() && !isNamedByAnother(volume, path.get())) {
             try {
-                directories.remove(volume, node.get().getMetadata().getName(), path.get());
+                directories.remove(volume, node.get().getMetadata().getName(), path.get(), claims.of(volume));
             } catch (RuntimeException e) { // reported as an Event on the volume, and retried
                 events.warning(volume, "VolumeFailedDelete", String.valueOf(e.getMessage()));
                 throw e;

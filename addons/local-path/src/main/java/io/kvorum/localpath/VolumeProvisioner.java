@@ -15,6 +15,7 @@ import io.kvorum.client.event.EventRecorder;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.reconcile.Result;
+import io.kvorum.client.volume.KeptVolumes;
 import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.client.volume.VolumeMatch;
 import java.util.List;
@@ -194,6 +195,7 @@ final class VolumeProvisioner {
                 .withFinalizers(policy.equals("Delete") ? List.of(VolumeDeleter.FINALIZER) : List.of())
                 .addToAnnotations(VolumeAnnotations.PROVISIONED_BY, LocalPathClass.PROVISIONER)
                 .addToAnnotations(ON_NODE, on)
+                .addToAnnotations(KeptVolumes.annotations(claim, storageClass))
                 .endMetadata()
                 .withNewSpec()
                 .withAccessModes(claim.getSpec().getAccessModes())

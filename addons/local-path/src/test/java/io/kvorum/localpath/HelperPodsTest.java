@@ -61,7 +61,10 @@ class HelperPodsTest {
         assertThat(pod.getSpec().getNodeName()).isEqualTo("a");
         assertThat(pod.getSpec().getContainers().getFirst().getEnv().getFirst().getValue())
                 .isEqualTo("/data/volumes/" + volume.name() + "_default_data");
-        assertThat(cluster.asked).noneMatch(request -> request.startsWith("DELETE"));
+        assertThat(cluster.asked)
+                .filteredOn(request -> request.startsWith("DELETE"))
+                .allMatch(request -> request.contains("/keptVolumes/"));
+        assertThat(cluster.queries.getLast().first("leave")).contains("true");
     }
 
     @Test

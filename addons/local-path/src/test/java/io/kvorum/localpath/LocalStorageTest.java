@@ -51,7 +51,7 @@ class LocalStorageTest {
 
         eventually(() -> assertThat(api.find(PersistentVolume.class, name)).isEmpty());
         assertThat(cluster.asked)
-                .contains("DELETE /api/v1/nodes/a/proxy/localVolumes/%s in /data/volumes".formatted(directory));
+                .contains("DELETE /api/v1/nodes/a/proxy/keptVolumes/%s in /data/volumes".formatted(directory));
     }
 
     @Test

@@ -22,6 +22,7 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.http.Exchange;
+import io.kvorum.http.QueryParameters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -29,15 +30,20 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** An in-memory API with the provisioner running, and a node that records the requests it receives. */
 final class StorageCluster implements AutoCloseable {
-    private static final String AGENT = "/proxy/localVolumes/";
-
     private final MemoryApi server = new MemoryApi(InstantSource.system());
     /** The requests that kubelets received. */
     final List<String> asked = new CopyOnWriteArrayList<>();
+
+    /** The parameters of those requests. */
+    final List<QueryParameters> queries = new CopyOnWriteArrayList<>();
+
+    /** False for a kubelet of release 1.1. */
+    final AtomicBoolean keeps = new AtomicBoolean(true);
 
     /** The number of upcoming requests that fail. */
     final AtomicInteger failures = new AtomicInteger();
@@ -90,7 +96,10 @@ final class StorageCluster implements AutoCloseable {
     }
 
     private void answer(Exchange exchange) throws IOException {
-        if (exchange.path().contains(AGENT)) {
+        if (exchange.path().contains("/proxy/keptVolumes/") && !keeps.get()) {
+            exchange.respond(404, "text/plain", "404 page not found".getBytes(StandardCharsets.UTF_8));
+        } else if (exchange.path().contains("/proxy/")) {
+            queries.add(exchange.query());
             if (failures.getAndDecrement() > 0) {
                 exchange.respond(500, "text/plain", "mount the share".getBytes(StandardCharsets.UTF_8));
                 return;

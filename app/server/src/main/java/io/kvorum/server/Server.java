@@ -24,6 +24,7 @@ import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.standby.Standby;
+import io.kvorum.nodestate.replaced.ReplacedDataUpkeep;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.secretsencryption.SecretsEncryption;
@@ -115,6 +116,9 @@ final class Server implements AutoCloseable {
             if (config.runsAgent()) {
                 boot.addTo(monitor);
                 monitor.watch(parts.started("crash check", CrashCheck.ofNode(config.dataDir()))::problems);
+            } else {
+                parts.started("kept data", ReplacedDataUpkeep.withoutKubelet(config.dataDir(), clock))
+                        .addTo(monitor);
             }
             directory = new ServerDirectory(config, portHolder != null, clock);
             var host = new HostRecord(config.dataDir(), config.node().address());

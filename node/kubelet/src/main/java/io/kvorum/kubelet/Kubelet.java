@@ -22,6 +22,8 @@ import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.standby.Standby;
+import io.kvorum.nodestate.replaced.ReplacedData;
+import io.kvorum.nodestate.replaced.ReplacedDataUpkeep;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -73,6 +75,11 @@ public final class Kubelet implements AutoCloseable {
             InstantSource clock) {
         createDirectories(config);
         var api = new ObjectApi(client);
+        var keptData = parts.started(
+                "kept data",
+                new ReplacedDataUpkeep(
+                        new ReplacedData(config.paths().data(), clock),
+                        config.limits().eviction()::diskThreshold));
         this.context = new KubeletContext(
                 config,
                 runtime,
@@ -81,7 +88,9 @@ public final class Kubelet implements AutoCloseable {
                 parts.started(
                         "event recorder",
                         new EventRecorder(api, "kubelet", config.identity().name(), clock)),
-                new PressureGauge(config.limits().eviction(), config.paths(), new HostInfo(), clock),
+                keptData,
+                new PressureGauge(
+                        config.limits().eviction(), config.paths(), new HostInfo(), keptData::erasable, clock),
                 parts.started(
                         "device manager",
                         new DeviceManager(
@@ -106,6 +115,7 @@ public final class Kubelet implements AutoCloseable {
      */
     public void start() throws InterruptedException {
         network.startTrafficGate();
+        context.keptData().wake();
         openListeners();
         context.runtime().awaitUp();
         PreviousPods.removeIfDrillBeginsOrEnds(context.runtime(), context.config());
@@ -123,6 +133,7 @@ public final class Kubelet implements AutoCloseable {
     public void addChecksTo(NodeMonitor monitor) {
         network.checks().addTo(monitor);
         registration.addChecksTo(monitor);
+        context.keptData().addTo(monitor);
         monitor.measure(
                 NodeMonitor.Schedule.every(Duration.ofMinutes(1)),
                 () -> ImageAdvisories.of(context.runtime().cri()));

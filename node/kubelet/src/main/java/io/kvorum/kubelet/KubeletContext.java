@@ -9,6 +9,7 @@ import io.kvorum.client.informer.Informers;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.devices.DeviceManager;
 import io.kvorum.kubelet.eviction.PressureGauge;
+import io.kvorum.nodestate.replaced.ReplacedDataUpkeep;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -26,6 +27,7 @@ record KubeletContext(
         ObjectApi api,
         Informers proxyInformers,
         EventRecorder events,
+        ReplacedDataUpkeep keptData,
         PressureGauge pressure,
         DeviceManager devices,
         String hostName,

@@ -204,7 +204,8 @@ final class PodRuntime implements AutoCloseable {
                 answeringNodes,
                 runtime.cgroupDriver(),
                 meters,
-                health);
+                health,
+                context.keptData());
     }
 
     /** This node's pods from the API server; empty until the first list is complete. */

@@ -6,7 +6,6 @@ import io.kvorum.http.client.ServerJson;
 import io.kvorum.kubelet.VolumeHost;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.nodestate.replaced.ReplacedData;
-import io.kvorum.nodestate.replaced.ReplacedDataUpkeep;
 import io.kvorum.restic.RepositoryFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +21,6 @@ import javax.net.ssl.SSLContext;
 /** The kubelet's endpoint {@code /backup}, which starts a {@link NodeJob} and returns its progress. Thread-safe. */
 public final class VolumeBackups implements Endpoint, AutoCloseable {
     private final RunningJob.Environment environment;
-    private final ReplacedDataUpkeep upkeep;
     private final Optional<BackgroundTask> recovery;
     /** The latest backup job under true, and the latest other job under false. */
     private final Map<Boolean, RunningJob> jobs = new HashMap<>();
@@ -39,12 +37,7 @@ public final class VolumeBackups implements Endpoint, AutoCloseable {
             Supplier<SSLContext> tls,
             BiFunction<String, String, Optional<RepositoryFiles>> localFiles) {
         this.environment = new RunningJob.Environment(
-                host,
-                programs,
-                tls,
-                localFiles,
-                new ReplacedData(host.paths().agent().resolve("..").normalize(), InstantSource.system()));
-        this.upkeep = new ReplacedDataUpkeep(environment.replaced());
+                host, programs, tls, localFiles, new ReplacedData(host.paths().data(), InstantSource.system()));
         PodFreeze.thawLeftOver(host.paths().run());
         this.recovery = new BackupHooks(host).resume();
     }
@@ -82,7 +75,6 @@ public final class VolumeBackups implements Endpoint, AutoCloseable {
     @Override
     public synchronized void close() {
         recovery.ifPresent(BackgroundTask::close);
-        upkeep.close();
         jobs.values().forEach(RunningJob::cancel);
     }
 }

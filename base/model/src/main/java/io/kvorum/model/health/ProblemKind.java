@@ -64,6 +64,8 @@ public enum ProblemKind {
     VIRTUAL_IP_UNREACHABLE("VirtualIpUnreachable", CRITICAL, SHARED),
     VIRTUAL_IP_CONFLICT("VirtualIpConflict", CRITICAL, SHARED),
     DISK_SPACE_LOW("DiskSpaceLow", WARNING, REPORTED),
+    DELETED_DATA_KEPT("DeletedDataKept", ADVICE, REPORTED),
+    DELETED_DATA_ERASED("DeletedDataErased", ADVICE, REPORTED),
     DISK_NOT_MOUNTED("DiskNotMounted", WARNING, REPORTED),
     INODES_LOW("InodesLow", WARNING, REPORTED),
     MEMORY_LOW("MemoryLow", WARNING, REPORTED),
@@ -136,6 +138,11 @@ public enum ProblemKind {
 
     public ProblemScope scope() {
         return scope;
+    }
+
+    /** Returns true if a message may contain the names of workloads or claims. */
+    public boolean namesTenants() {
+        return scope == TENANT || this == DELETED_DATA_KEPT || this == DELETED_DATA_ERASED;
     }
 
     /** Returns the name of the check under which {@code k3s doctor} shows it. */

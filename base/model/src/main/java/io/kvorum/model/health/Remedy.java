@@ -205,6 +205,16 @@ record Remedy(String action, String check, String command) {
                         "Run `du -xh -d 2 | sort -h` in that directory to find what uses the space. `k3s crictl rmi --prune` removes unused images.",
                         "disk",
                         "du -xh -d 2 /var/lib/rancher/k3s | sort -h | tail");
+            case DELETED_DATA_KEPT ->
+                new Remedy(
+                        "To bring a volume back, run `k3s backup restore --claim NAMESPACE/NAME`; `k3s backup list --deleted` lists the data. Otherwise it is erased by itself.",
+                        "disk",
+                        "k3s backup list --deleted");
+            case DELETED_DATA_ERASED ->
+                new Remedy(
+                        "Restore it from a backup if you need it. With more free space, the node keeps such data for the full time.",
+                        "disk",
+                        "k3s backup list");
             case DISK_NOT_MOUNTED ->
                 new Remedy(
                         "Mount the disk on that node. Nothing is written to the directory until then.",

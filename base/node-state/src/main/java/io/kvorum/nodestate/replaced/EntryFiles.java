@@ -82,6 +82,10 @@ final class EntryFiles {
         return data.resolveSibling("." + data.getFileName() + SUFFIX);
     }
 
+    static Path holdOf(Path data) {
+        return data.resolveSibling("." + data.getFileName() + ".held");
+    }
+
     /** Returns the files that interrupted operations have left, or that operations in progress use. */
     static List<Path> strays(Path directory) throws IOException {
         List<String> names = Directories.names(directory);

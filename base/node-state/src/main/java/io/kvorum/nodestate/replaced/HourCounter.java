@@ -54,14 +54,14 @@ final class HourCounter {
                 .toList();
     }
 
-    /** Completes interrupted erasures, and deletes abandoned files and empty directories. */
+    /** Completes interrupted erasures, and deletes abandoned copies and holds, and empty directories. */
     void sweep(long nowNanos) throws IOException {
+        store.completeErasures();
         Map<Path, Long> next = new HashMap<>();
         for (Path directory : store.directories()) {
             for (Path stray : EntryFiles.strays(directory)) {
                 long since = straySinceNanos.getOrDefault(stray, nowNanos);
-                if (String.valueOf(stray.getFileName()).startsWith(ReplacedData.ERASING)
-                        || nowNanos - since >= STRAY_NANOS) {
+                if (nowNanos - since >= STRAY_NANOS) {
                     Directories.delete(stray);
                 } else {
                     next.put(stray, since);

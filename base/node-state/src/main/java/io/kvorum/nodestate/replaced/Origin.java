@@ -17,6 +17,9 @@ public record Origin(Kind kind, String subject, Map<String, String> details) {
     /** A detail of volumes: the labels of the claim, as a JSON object. */
     public static final String CLAIM_LABELS = "claimLabels";
 
+    /** A detail of volumes: {@code true} if its files are hard links, which a teardown script may have archived too. */
+    public static final String LINKED = "linked";
+
     /** A detail of a replicated copy that is a directory: the name of the file or device link that holds the file system. */
     public static final String IMAGE = "image";
 
@@ -64,8 +67,8 @@ public record Origin(Kind kind, String subject, Map<String, String> details) {
     /** Describes data that has no readable description, such as the data that release 1.1 has kept. */
     static Origin ofName(String name, boolean isDirectory) {
         String[] parts = name.split("_");
-        return parts.length == 3 && isDirectory
-                ? of(Kind.REPLACED_VOLUME, parts[0] + "/" + parts[1])
-                : of(Kind.OTHER, parts.length == 3 ? parts[0] + "/" + parts[1] : name);
+        return parts.length == 3
+                ? of(isDirectory ? Kind.REPLACED_VOLUME : Kind.REPLICATED_COPY, parts[0] + "/" + parts[1])
+                : of(Kind.OTHER, name);
     }
 }

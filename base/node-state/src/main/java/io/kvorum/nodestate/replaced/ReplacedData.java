@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -116,12 +117,26 @@ public record ReplacedData(Path dataDirectory, InstantSource clock) {
 
     /** Returns all entries, the oldest first. */
     public List<KeptEntry> list() throws IOException {
+        LegacyIndex.adopt(this);
         List<KeptEntry> entries = new ArrayList<>();
         for (Path directory : directories()) {
             entries.addAll(EntryFiles.list(directory));
         }
         entries.sort(KeptEntry.OLDEST_FIRST);
         return entries;
+    }
+
+    /** Returns false if nothing is kept. It reads only the data directory, so no unresponsive share blocks it. */
+    boolean mayHaveData() {
+        return STANDARD_ROOTS.stream()
+                        .anyMatch(row -> Files.exists(row.in(dataDirectory).resolve(DIRECTORY)))
+                || Files.exists(LegacyIndex.in(dataDirectory))
+                || Optional.ofNullable(NodeFile.REPLACED_INDEX
+                                .in(dataDirectory)
+                                .toFile()
+                                .list())
+                        .filter(names -> names.length > 0)
+                        .isPresent();
     }
 
     /** Returns the existing directories {@code .replaced}. */
@@ -136,6 +151,58 @@ public record ReplacedData(Path dataDirectory, InstantSource clock) {
                 .map(root -> root.resolve(DIRECTORY))
                 .filter(directory -> Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS))
                 .toList();
+    }
+
+    /** Protects an entry from giving way and from expiry while a restore reads it, for 12 hours at most. */
+    public void hold(KeptEntry entry) throws IOException {
+        Files.write(EntryFiles.holdOf(entry.path()), new byte[0]);
+    }
+
+    /** Ends the hold on the entry with this path, which may have left the store. */
+    public void release(Path entry) throws IOException {
+        if (directories().contains(entry.resolve("..").normalize())) {
+            Files.deleteIfExists(EntryFiles.holdOf(entry));
+        }
+    }
+
+    public boolean isHeld(KeptEntry entry) {
+        return Files.exists(EntryFiles.holdOf(entry.path()));
+    }
+
+    /** Erases entries on the directory's file system so that these bytes leave the reserve free, but only if that succeeds. */
+    public void makeRoom(Path directory, long bytes, long reserveBytes) throws IOException {
+        makeRoom(directory, bytes, reserveBytes, _ -> true);
+    }
+
+    /** @param mayErase false for the entries to spare, such as those of the claim that needs the room */
+    public void makeRoom(Path directory, long bytes, long reserveBytes, Predicate<KeptEntry> mayErase)
+            throws IOException {
+        if (!Files.isDirectory(directory) || directory.toFile().getUsableSpace() - bytes >= reserveBytes) {
+            return;
+        }
+        List<KeptEntry> candidates = new ArrayList<>();
+        for (KeptEntry entry : list()) {
+            if (mayErase.test(entry)
+                    && !isHeld(entry)
+                    && EntryUsage.device(entry.directory()) == EntryUsage.device(directory)) {
+                candidates.add(EntryUsage.measured(entry));
+            }
+        }
+        long needed = bytes + reserveBytes - directory.toFile().getUsableSpace();
+        for (KeptEntry entry : ErasureOrder.toFree(candidates, KeptEntry::bytes, needed)) {
+            erase(entry, new Grounds.DiskPressure());
+        }
+    }
+
+    /** Erases data that its disk has no room to keep, and reports that. */
+    public void eraseUnkept(Path data, Origin origin) throws IOException {
+        Erasure.erase(data, new Grounds.DiskPressure());
+        reportUnkept(origin);
+    }
+
+    /** Reports in the node's status that data has not had its full time. */
+    public void reportUnkept(Origin origin) {
+        new EarlyErasures(this).add(origin.subject());
     }
 
     /** Moves the data out of the store, to a path on its file system. */
@@ -160,6 +227,20 @@ public record ReplacedData(Path dataDirectory, InstantSource clock) {
                 Files.deleteIfExists(EntryFiles.descriptionOf(entry.path()));
                 Directories.delete(doomed);
             });
+            if (grounds instanceof Grounds.DiskPressure || grounds instanceof Grounds.Retention) {
+                reportUnkept(entry.origin());
+            }
+        }
+    }
+
+    /** Completes the erasures that were interrupted, or that other threads have begun. */
+    public void completeErasures() throws IOException {
+        for (Path directory : directories()) {
+            for (String name : Directories.names(directory)) {
+                if (name.startsWith(ERASING)) {
+                    Directories.delete(directory.resolve(name));
+                }
+            }
         }
     }
 

@@ -2,7 +2,6 @@ package io.kvorum.status.web;
 
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
-import io.kvorum.model.health.ProblemScope;
 import io.kvorum.status.ClusterStatus;
 import io.kvorum.status.StatusJson;
 import io.kvorum.status.monitor.HealthHistory;
@@ -105,12 +104,14 @@ final class PageData {
 
     private static HealthProblem withoutNames(HealthProblem problem) {
         ProblemKind kind = ProblemKind.find(problem.kind()).orElse(null);
-        if (kind == null || kind.scope() != ProblemScope.TENANT) {
+        if (kind == null || !kind.namesTenants()) {
             return problem;
         }
         String message = switch (kind) {
             case WORKLOAD_UNAVAILABLE -> "At least one workload has no available pod.";
             case SERVICE_WITHOUT_ENDPOINTS -> "At least one LoadBalancer Service has no endpoints.";
+            case DELETED_DATA_KEPT -> "Deleted data is kept for up to seven days.";
+            case DELETED_DATA_ERASED -> "Deleted data was erased early, because its disk needed the room.";
             case PODS_AWAIT_QUORUM -> "Pods wait for the quorum.";
             default -> "The %s need attention (%s).".formatted(kind.check(), kind.id());
         };

@@ -1,5 +1,7 @@
 package io.kvorum.kubelet.config;
 
+import io.kvorum.model.linux.FileSystemUsage;
+import io.kvorum.nodestate.replaced.DiskAmount;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +32,22 @@ public record EvictionSettings(List<Threshold> thresholds, Duration transition, 
                 thresholds,
                 settings.get(KubeletOptions.EVICTION_PRESSURE_TRANSITION_PERIOD),
                 settings.get(KubeletOptions.EVICTION_MAX_POD_GRACE_PERIOD));
+    }
+
+    /** Returns the highest of the hard and soft thresholds, for a file system of this size. */
+    public DiskAmount diskThreshold(FileSystemUsage disk) {
+        return new DiskAmount(highest(true, disk.totalBytes()), highest(false, disk.totalInodes()));
+    }
+
+    private long highest(boolean isInBytes, long capacity) {
+        return thresholds.stream()
+                .filter(each -> each.signal().condition() == EvictionSignal.Condition.DISK
+                        && each.signal().isInBytes() == isInBytes)
+                .mapToLong(each -> each.least().in(capacity))
+                // An absolute threshold for the node's large disk says nothing about a smaller one.
+                .filter(least -> least < capacity)
+                .max()
+                .orElse(0);
     }
 
     private static Threshold soft(EvictionSignal signal, ThresholdValue least, KubeletSettings settings) {

@@ -21,6 +21,10 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
         return new NodePaths(agent, root, run, podLogs, containerLogs);
     }
 
+    public Path data() {
+        return agent.resolve("..").normalize();
+    }
+
     public Path images() {
         return NodeFile.IMAGES.inAgent(agent);
     }

@@ -5,12 +5,14 @@ import io.kvorum.kubelet.config.EvictionSignal;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.eviction.Pressure.Level;
 import io.kvorum.kubelet.linux.HostInfo;
+import io.kvorum.nodestate.replaced.DiskAmount;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Measures the node's resource pressure. Thread-safe, and cheap enough to call every second. */
 public final class PressureGauge {
@@ -19,12 +21,20 @@ public final class PressureGauge {
 
     private final NodePaths paths;
     private final HostInfo machine;
+    private final Function<Path, DiskAmount> erasable;
     private final InstantSource clock;
     private final ThresholdEvaluator history;
     private final Map<EvictionSignal, Level> inodes = new EnumMap<>(EvictionSignal.class);
     private Instant inodesRead = Instant.MIN;
 
-    public PressureGauge(EvictionSettings settings, NodePaths paths, HostInfo machine, InstantSource clock) {
+    /** @param erasable the kept data on a directory's file system; it counts as available, because it gives way before any eviction */
+    public PressureGauge(
+            EvictionSettings settings,
+            NodePaths paths,
+            HostInfo machine,
+            Function<Path, DiskAmount> erasable,
+            InstantSource clock) {
+        this.erasable = erasable;
         this.paths = paths;
         this.machine = machine;
         this.clock = clock;
@@ -41,14 +51,22 @@ public final class PressureGauge {
         levels.put(EvictionSignal.IMAGE_DISK, disk(paths.containerdRoot()));
         if (!now.isBefore(inodesRead.plus(INODE_LOOK))) {
             inodesRead = now;
-            inodes.put(EvictionSignal.NODE_INODES, Inodes.of(paths.kubelet()).scarcer(Inodes.of(paths.agent())));
-            inodes.put(EvictionSignal.IMAGE_INODES, Inodes.of(paths.containerdRoot()));
+            inodes.put(EvictionSignal.NODE_INODES, inodes(paths.kubelet()).scarcer(inodes(paths.agent())));
+            inodes.put(EvictionSignal.IMAGE_INODES, inodes(paths.containerdRoot()));
         }
         levels.putAll(inodes);
         return history.judge(levels, now);
     }
 
     private Level disk(Path directory) {
-        return new Level(machine.diskAvailableBytes(directory), machine.diskBytes(directory));
+        return new Level(
+                machine.diskAvailableBytes(directory)
+                        + erasable.apply(directory).bytes(),
+                machine.diskBytes(directory));
+    }
+
+    private Level inodes(Path directory) {
+        Level level = Inodes.of(directory);
+        return new Level(level.available() + erasable.apply(directory).inodes(), level.capacity());
     }
 }

@@ -34,17 +34,15 @@ import io.kvorum.kubelet.server.metrics.OperationMetrics;
 import io.kvorum.kubelet.server.metrics.ResourceMetrics;
 import io.kvorum.kubelet.server.metrics.StatsSummary;
 import io.kvorum.kubelet.server.metrics.VolumeMetrics;
-import io.kvorum.kubelet.volume.BlockingFileOperations;
-import io.kvorum.kubelet.volume.LocalPathDirectories;
-import io.kvorum.kubelet.volume.LocalPathDirectory;
 import io.kvorum.kubelet.volume.LocalPathRoots;
+import io.kvorum.nodestate.replaced.KeptItem;
+import io.kvorum.nodestate.replaced.ReplacedDataUpkeep;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -71,11 +69,10 @@ public final class KubeletEndpoint implements Endpoint {
     private final ComponentMetrics componentMetrics;
     private final NodeLogs nodeLogs = new NodeLogs(Path.of("/var/log"));
     private final StreamProxy streams;
-    private final BlockingFileOperations volumeFiles = new BlockingFileOperations(8, Duration.ofSeconds(10));
     private final Supplier<List<Pod>> pods;
     private final KubernetesClient client;
     private final CgroupDriver cgroupDriver;
-    private final LocalPathRoots storagePaths;
+    private final LocalVolumesEndpoint localVolumes;
     private final KubeletAuth callers;
     private final HealthEndpoint health;
     private final InstantSource clock;
@@ -98,7 +95,8 @@ public final class KubeletEndpoint implements Endpoint {
             Supplier<SortedMap<String, Boolean>> answeringNodes,
             CgroupDriver cgroupDriver,
             KubeletMeters meters,
-            HealthEndpoint health) {}
+            HealthEndpoint health,
+            ReplacedDataUpkeep keptData) {}
 
     /** @param client authenticates as the node; used to review callers */
     public KubeletEndpoint(
@@ -116,8 +114,11 @@ public final class KubeletEndpoint implements Endpoint {
         this.operationMetrics = new OperationMetrics(facts.meters(), config.monitoring(), clock);
         this.componentMetrics = new ComponentMetrics(config.identity().productVersion(), client);
         this.cgroupDriver = facts.cgroupDriver();
-        this.storagePaths = new LocalPathRoots(
-                config.paths().localVolumes(), () -> new ObjectApi(client).find(ConfigMap.class, LocalPathConfig.KEY));
+        this.localVolumes = new LocalVolumesEndpoint(
+                new LocalPathRoots(
+                        config.paths().localVolumes(),
+                        () -> new ObjectApi(client).find(ConfigMap.class, LocalPathConfig.KEY)),
+                facts.keptData());
         this.pods = facts.pods();
         this.health = facts.health();
         this.client = client;
@@ -176,7 +177,8 @@ public final class KubeletEndpoint implements Endpoint {
                             bytes(Configz.of(config, cgroupDriver).toString()));
                 case "metrics" -> metrics(exchange, path);
                 case "backup" -> backups.handle(exchange);
-                case "localVolumes" -> localVolumes(exchange, path);
+                case "localVolumes", "keptVolumes" -> localVolumes.serveDirectory(exchange, path.getLast());
+                case KeptItem.ENDPOINT -> localVolumes.serveKeptData(exchange);
                 default -> text(exchange, 404, "404 page not found");
             }
         } catch (CriException | DataMount.NotMounted failure) {
@@ -215,36 +217,6 @@ public final class KubeletEndpoint implements Endpoint {
         } else {
             text(exchange, 404, "404 page not found");
         }
-    }
-
-    /** The endpoint of the local-path provisioner. */
-    private void localVolumes(Exchange exchange, List<String> path) throws IOException {
-        LocalPathDirectory folder = exchange.query()
-                .first("root")
-                .map(root -> LocalPathDirectory.below(
-                        root, exchange.query().first("folder").orElse("")))
-                .orElseGet(
-                        () -> LocalPathDirectory.of(exchange.query().first("in").orElse(""), path.getLast()));
-        storagePaths.require(folder, exchange.method().equals("PUT"));
-        boolean isOnShare = exchange.query().first("mounted").isPresent();
-        long bytes = exchange.query().first("bytes").map(Long::parseLong).orElse(0L);
-        String work = exchange.method() + " " + folder.path() + " " + bytes;
-        boolean isLimited;
-        switch (exchange.method()) {
-            case "PUT" ->
-                isLimited = volumeFiles.run(
-                        work,
-                        () -> isOnShare
-                                ? LocalPathDirectories.makeOnShare(folder)
-                                : LocalPathDirectories.make(folder, bytes));
-            case "POST" -> isLimited = volumeFiles.run(work, () -> LocalPathDirectories.resize(folder, bytes));
-            case "DELETE" -> isLimited = volumeFiles.run(work, () -> LocalPathDirectories.remove(folder));
-            default -> {
-                text(exchange, 405, "use PUT to create a volume directory, POST to resize it, or DELETE to remove it");
-                return;
-            }
-        }
-        exchange.respond(200, "application/json", bytes("{\"limited\":%b}".formatted(isLimited)));
     }
 
     private String podList() {

@@ -83,22 +83,15 @@ public final class LocalPathDirectories {
         }
     }
 
+    /** Returns the free space that a new volume needs on the disk of this storage path. */
+    public static long requiredFreeBytes(Path root) {
+        return root.toFile().getTotalSpace() / 100 * KEPT_PERCENT;
+    }
+
     static void requireSpace(Path parent, long usableBytes, long totalBytes) throws IOException {
         if (usableBytes < totalBytes / 100 * KEPT_PERCENT) {
             throw new IOException("the disk of %s is nearly full: %d of %d MB are free; free some space there"
                     .formatted(parent, usableBytes >> 20, totalBytes >> 20));
         }
-    }
-
-    /**
-     * Removes the directory recursively.
-     *
-     * @return false, because there is no quota any more
-     */
-    public static boolean remove(LocalPathDirectory directory) throws IOException {
-        directory.requireNoLinks();
-        ProjectQuota.release(directory.path());
-        Directories.delete(directory.path());
-        return false;
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.volume;
 
+import io.kvorum.nodestate.replaced.ReplacedData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,11 @@ public record LocalPathDirectory(Path root, Path path) {
     public static LocalPathDirectory below(String root, String directory) {
         Path all = root(root);
         Path path = all.resolve(directory);
-        if (directory.isEmpty() || !path.equals(path.normalize()) || !path.startsWith(all) || path.equals(all)) {
+        if (directory.isEmpty()
+                || !path.equals(path.normalize())
+                || !path.startsWith(all)
+                || path.equals(all)
+                || path.startsWith(all.resolve(ReplacedData.DIRECTORY))) {
             throw new IllegalArgumentException(
                     "\"%s\" is not a valid volume directory under %s".formatted(directory, root));
         }

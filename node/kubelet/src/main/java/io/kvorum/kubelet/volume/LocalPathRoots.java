@@ -85,7 +85,7 @@ public record LocalPathRoots(Path standard, Supplier<Optional<ConfigMap>> config
         return configured().contains(root);
     }
 
-    List<Path> configured() throws IOException {
+    public List<Path> configured() throws IOException {
         try {
             return config.get().stream()
                     .flatMap(found -> LocalPathConfig.paths(found).stream())

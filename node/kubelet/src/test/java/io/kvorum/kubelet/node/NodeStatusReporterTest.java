@@ -30,6 +30,7 @@ import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.model.task.TaskHealth;
 import io.kvorum.model.task.TaskRegistry;
+import io.kvorum.nodestate.replaced.DiskAmount;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,7 +93,8 @@ class NodeStatusReporterTest {
         parts.started("runtime", new UnixGrpcServer(socket, runtime.bindService()));
         KubeletConfig config = TaskFixture.config(directory);
         InstantSource clock = InstantSource.system();
-        var pressure = new PressureGauge(config.limits().eviction(), config.paths(), new HostInfo(), clock);
+        var pressure = new PressureGauge(
+                config.limits().eviction(), config.paths(), new HostInfo(), _ -> DiskAmount.NONE, clock);
         health = new NodeHealthCheck(
                 parts.started("CRI", new CriClient(socket)),
                 podTasks,

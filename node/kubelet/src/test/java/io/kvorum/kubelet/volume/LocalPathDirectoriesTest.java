@@ -29,8 +29,8 @@ class LocalPathDirectoriesTest {
         LocalPathDirectories.make(LocalPathDirectory.of(storage, NAME), 0);
         assertThat(volume.resolve("file")).hasContent("kept");
 
-        LocalPathDirectories.remove(LocalPathDirectory.of(storage, NAME));
-        LocalPathDirectories.remove(LocalPathDirectory.of(storage, NAME));
+        DeletedVolumes.erase(LocalPathDirectory.of(storage, NAME));
+        DeletedVolumes.erase(LocalPathDirectory.of(storage, NAME));
         assertThat(volume).doesNotExist();
         assertThat(directory.resolve("storage")).exists();
     }
@@ -92,7 +92,7 @@ class LocalPathDirectoriesTest {
         assertThat(Files.getPosixFilePermissions(directory.resolve("shop/db")))
                 .isEqualTo(PosixFilePermissions.fromString("rwxrwxrwx"));
 
-        LocalPathDirectories.remove(place);
+        DeletedVolumes.erase(place);
         assertThat(directory.resolve("shop/db")).doesNotExist();
     }
 
@@ -111,7 +111,7 @@ class LocalPathDirectoriesTest {
                 LocalPathDirectory.below(directory.resolve("volumes").toString(), "shop/db/data");
 
         assertThatThrownBy(() -> LocalPathDirectories.make(place, 0)).hasMessageContaining("is a symbolic link");
-        assertThatThrownBy(() -> LocalPathDirectories.remove(place)).hasMessageContaining("is a symbolic link");
+        assertThatThrownBy(() -> DeletedVolumes.erase(place)).hasMessageContaining("is a symbolic link");
         assertThat(kept).isDirectory();
     }
 

@@ -1,0 +1,66 @@
+package io.kvorum.localpath;
+
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.kvorum.client.Json;
+import io.kvorum.client.informer.Informer;
+import io.kvorum.client.volume.KeptVolumes;
+import io.kvorum.client.volume.VolumeMatch;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.SequencedMap;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Remembers the last state of deleted claims until their volumes are deleted. Beyond its limit, it forgets the oldest. Thread-safe. */
+final class DeletedClaims {
+    private static final int MAX_CLAIMS = 1000;
+    private static final int MAX_LABEL_CHARS = 1000;
+
+    /** @param labels a JSON object */
+    record LastState(boolean optsOut, String labels) {
+        static LastState of(PersistentVolumeClaim claim) {
+            ObjectNode labels = Json.object();
+            claim.getMetadata().getLabels().forEach(labels::put);
+            return new LastState(
+                    KeptVolumes.optsOut(claim),
+                    labels.toString().length() > MAX_LABEL_CHARS ? "{}" : labels.toString());
+        }
+    }
+
+    private final Informer<PersistentVolumeClaim> claims;
+    private final SequencedMap<String, LastState> byUid = new LinkedHashMap<>();
+
+    DeletedClaims(Informer<PersistentVolumeClaim> claims) {
+        this.claims = claims;
+        claims.onChange((before, after) -> {
+            if (before != null
+                    && (after == null
+                            || !after.getMetadata()
+                                    .getUid()
+                                    .equals(before.getMetadata().getUid()))) {
+                remember(before);
+            }
+        });
+    }
+
+    private synchronized void remember(PersistentVolumeClaim claim) {
+        byUid.put(claim.getMetadata().getUid(), LastState.of(claim));
+        if (byUid.size() > MAX_CLAIMS) {
+            byUid.pollFirstEntry();
+        }
+    }
+
+    /** The volume's release may arrive before the claim's deletion, so the cache may still have the claim. */
+    Optional<LastState> of(PersistentVolume volume) {
+        String uid = volume.getSpec().getClaimRef().getUid();
+        return VolumeMatch.claimKey(volume)
+                .flatMap(claims::find)
+                .filter(claim -> claim.getMetadata().getUid().equals(uid))
+                .map(LastState::of)
+                .or(() -> remembered(uid));
+    }
+
+    private synchronized Optional<LastState> remembered(String uid) {
+        return Optional.ofNullable(byUid.get(uid));
+    }
+}

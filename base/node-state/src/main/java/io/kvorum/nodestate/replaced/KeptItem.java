@@ -1,0 +1,13 @@
+package io.kvorum.nodestate.replaced;
+
+import java.time.Instant;
+
+/** A {@link KeptEntry} as a node reports it to a server. */
+public record KeptItem(String path, Origin origin, Instant time, int hours, long bytes) {
+    /** The kubelet's endpoint. It takes the parameter {@code claim}, and lists (GET), holds (POST) or erases (DELETE) its entries. */
+    public static final String ENDPOINT = "keptData";
+
+    public static KeptItem of(KeptEntry entry) {
+        return new KeptItem(entry.path().toString(), entry.origin(), entry.time(), entry.hours(), entry.bytes());
+    }
+}

@@ -1,0 +1,48 @@
+package io.kvorum.nodestate.replaced;
+
+import io.kvorum.files.Directories;
+import io.kvorum.nodestate.NodeFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The index of release 1.1, which has one file for each replaced volume. A file stays as long as its data, so that the data still expires
+ * after a rollback. Stateless.
+ */
+final class LegacyIndex {
+    private LegacyIndex() {}
+
+    static Path in(Path dataDirectory) {
+        return NodeFile.AGENT_BACKUP.in(dataDirectory).resolve("replaced");
+    }
+
+    /** Registers the directories of its entries, and removes the entries whose data is gone. */
+    static void adopt(ReplacedData store) throws IOException {
+        Path index = in(store.dataDirectory());
+        for (String name : Directories.names(index)) {
+            String data = directory(index.resolve(name));
+            if (data.matches("/.*\\.replaced/[^/]+") && Files.exists(Path.of(data))) {
+                store.register(Path.of(data).resolve("../..").normalize());
+            } else {
+                Files.deleteIfExists(index.resolve(name));
+            }
+        }
+        if (Files.isDirectory(index) && Directories.isEmpty(index)) {
+            Files.deleteIfExists(index);
+        }
+    }
+
+    private static String directory(Path file) throws IOException {
+        try {
+            return JsonMapper.shared()
+                    .readTree(Files.readAllBytes(file))
+                    .path("directory")
+                    .asString("");
+        } catch (JacksonException _) {
+            return "";
+        }
+    }
+}

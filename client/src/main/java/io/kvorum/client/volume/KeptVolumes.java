@@ -1,0 +1,71 @@
+package io.kvorum.client.volume;
+
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import io.kvorum.client.Json;
+import java.util.Map;
+import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Decides if the data of a deleted volume is kept for its grace period, and describes the volume for its restore. Pure functions. */
+public final class KeptVolumes {
+    /** {@code false} on a claim or a volume erases the data at once. A value on the volume, which only an administrator writes, prevails. */
+    public static final String KEEP = "kvorum.io/keep-deleted";
+
+    /** The StorageClass parameter that sets {@link #KEEP} on new volumes. */
+    public static final String PARAMETER = "keepDeleted";
+
+    /** On a volume: its claim had opted out when it was provisioned. It counts only if the claim's last state is unknown. */
+    private static final String CLAIM_OPTED_OUT = "kvorum.io/claim-opted-out-of-keeping";
+
+    private KeptVolumes() {}
+
+    /** Returns the annotations for a new volume. */
+    public static Map<String, String> annotations(PersistentVolumeClaim claim, StorageClass storageClass) {
+        String parameter = Optional.ofNullable(storageClass.getParameters())
+                .map(parameters -> parameters.get(PARAMETER))
+                .orElse("");
+        if (parameter.matches("true|false")) {
+            return Map.of(KEEP, parameter);
+        }
+        return optsOut(claim) ? Map.of(CLAIM_OPTED_OUT, "true") : Map.of();
+    }
+
+    public static boolean isKept(PersistentVolume volume) {
+        return isKept(volume, Optional.empty());
+    }
+
+    /** @param claimOptsOut see {@link #optsOut}; empty if the claim's last state is unknown */
+    public static boolean isKept(PersistentVolume volume, Optional<Boolean> claimOptsOut) {
+        return VolumeAnnotations.of(volume, KEEP)
+                .filter(value -> value.matches("true|false"))
+                .map(Boolean::parseBoolean)
+                .orElseGet(() -> !claimOptsOut.orElse(
+                        VolumeAnnotations.of(volume, CLAIM_OPTED_OUT).isPresent()));
+    }
+
+    /** Returns true for a claim with the annotation, and for that of a generic ephemeral volume. */
+    public static boolean optsOut(PersistentVolumeClaim claim) {
+        boolean isEphemeral = claim.getMetadata().getOwnerReferences().stream()
+                .anyMatch(owner -> "Pod".equals(owner.getKind())
+                        && Boolean.TRUE.equals(owner.getController())
+                        && claim.getMetadata().getName().startsWith(owner.getName() + "-"));
+        return VolumeAnnotations.of(claim, KEEP).map("false"::equals).orElse(isEphemeral);
+    }
+
+    /** Returns the fields of a volume that its restore needs, as JSON of about a kilobyte. */
+    public static String describe(PersistentVolume volume) {
+        ObjectNode object = Json.of(volume).retain("metadata", "spec");
+        object.withObjectProperty("metadata")
+                .retain("name", "creationTimestamp", "annotations")
+                .withObjectProperty("annotations")
+                .retain(VolumeAnnotations.PROVISIONED_BY, VolumeAnnotations.DATA_ORIGIN, KEEP);
+        ObjectNode spec = object.withObjectProperty("spec");
+        spec.retain("accessModes", "capacity", "storageClassName", "local", "hostPath");
+        if (!VolumeMatch.requiredNodes(volume).isEmpty()) {
+            spec.putObject("nodeAffinity");
+        }
+        return object.toString();
+    }
+}
