@@ -256,7 +256,7 @@ final class TokenCommand extends CommandGroup {
             String password = newToken == null
                     ? ServerToken.newPassword()
                     : ServerToken.parse(newToken).password();
-            String answer = admin.rotate(token == null ? admin.currentToken() : token, password);
+            String answer = admin.rotate(token == null ? admin.currentToken() : token, password, newToken != null);
             if (!answer.equals(TokenClient.ROTATED)) {
                 spec.commandLine().getErr().println(answer);
                 return 1;

@@ -76,12 +76,13 @@ record BackupStartup(ServerConfig config, ServerCertificates certificates, Serve
                 new SiteRecord(store.store())::isRestartingNodes,
                 clock);
         var backups = new Backups(config.backups(), server, metrics);
+        var origin = new TokenOrigin(config, store.store(), password);
         if (store instanceof EmbeddedEtcd && snapshots instanceof Snapshots local) {
             var copies = new SnapshotCopies(server);
             local.onSaved(copies::announce);
-            return new Components(backups, List.of(backups, copies));
+            return new Components(backups, List.of(origin, backups, copies));
         }
-        return new Components(backups, List.of(backups));
+        return new Components(backups, List.of(origin, backups));
     }
 
     /** Lets a server's or agent's kubelet run backup jobs. */

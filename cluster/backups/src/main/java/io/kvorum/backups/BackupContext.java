@@ -12,12 +12,12 @@ import io.kvorum.backups.repository.RepositorySetup;
 import io.kvorum.backups.restore.RestoreQueue;
 import io.kvorum.backups.state.ConfirmedLosses;
 import io.kvorum.backups.state.TargetState;
-import io.kvorum.backups.state.TokenConfirmation;
 import io.kvorum.backups.state.WriterRecord;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.backups.storage.Location;
 import io.kvorum.backups.storage.Targets;
 import io.kvorum.certificates.BackupKeyRecord;
+import io.kvorum.certificates.TokenConfirmation;
 import io.kvorum.membership.SharedRecord;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -83,6 +83,15 @@ record BackupContext(
             }
         }
         return used;
+    }
+
+    /** Returns true if the target's backups would outlast the site, but the token that opens them would not. Needs no quorum. */
+    boolean lacksToken(BackupTarget target) {
+        return !target.isPeers() && !isTokenKept();
+    }
+
+    boolean isTokenKept() {
+        return tokenConfirmation().isKept(server.password().get());
     }
 
     TokenConfirmation tokenConfirmation() {

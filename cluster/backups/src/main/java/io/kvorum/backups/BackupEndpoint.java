@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Serves the {@code k3s backup} commands. The response has one line of JSON for each step, and the result last. Thread-safe. */
@@ -41,7 +42,9 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
         } catch (JacksonException e) {
             throw new RequestRejected(400, "the request is invalid: " + e.getOriginalMessage());
         }
-        List<BackupTarget> targets = targets(request.target());
+        // Snapshots in S3 need the token too.
+        List<BackupTarget> targets =
+                request.operation().equals("confirm-token") ? List.of() : targets(request.target());
         exchange.responseHeaders().set("Content-Type", "application/x-ndjson");
         try (OutputStream out = exchange.respond(200)) {
             var lines = new ProgressLines(out);
@@ -97,7 +100,7 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
                                 () -> new BackupRound(context, BackupOccasion.onDemand(full), targets, _ -> false)
                                         .save(progress))
                         .forEach(results::add);
-                yield results.toJson("");
+                yield withWarnings(targets, results.toJson(""));
             }
             case "verify" -> lock.call(progress, () -> onEach(targets, name, progress, each -> each.verify(name)));
             case "prune", "prune-other-writers" ->
@@ -114,6 +117,12 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
                         List.of());
             default -> throw new BackupFailed("unknown operation");
         };
+    }
+
+    private ObjectNode withWarnings(List<BackupTarget> targets, ObjectNode result) {
+        ArrayNode warnings = result.putArray("warnings");
+        new TargetWarnings(context).of(targets).forEach(each -> warnings.add(each.message() + " " + each.action()));
+        return result;
     }
 
     private static RestoreOrder order(BackupRequest request) {

@@ -78,12 +78,14 @@ final class BackupHealth {
                 .map(each -> new BackupStatus.Target(
                         each.getKey(),
                         orNull(each.getValue().savedAt()),
-                        orNull(each.getValue().test().time())))
+                        orNull(each.getValue().test().time()),
+                        context.lacksToken(new BackupTarget(each.getKey()))))
                 .toList();
         var status = new BackupStatus(
                 targets,
                 volumes.stream().map(volume -> summary(volume, states.values())).toList());
         problems.addAll(dataProblems());
+        problems.addAll(new TargetWarnings(context).of(context.settings().targets()));
         if (context.settings().isDrill()) {
             problems.add(
                     ProblemKind.RESTORE_DRILL.of(
@@ -132,10 +134,6 @@ final class BackupHealth {
                 LeftDirectories.in(context.server().store()).peek().entries().stream()
                         .filter(LeftDirectories.Entry::hasData)
                         .map(left -> "%s on %s".formatted(left.volume().path(), left.node())));
-        if (context.tokenConfirmation().isOutdated(context.server().password().get())) {
-            problems.add(ProblemKind.TOKEN_COPY_OUTDATED.of(
-                    "", "The token was rotated, and the backups will need the new one."));
-        }
         return problems;
     }
 
@@ -240,6 +238,11 @@ final class BackupHealth {
                 "kvorum_backup_restore_test_failures",
                 "Number of consecutive restore tests of a target that failed.",
                 state -> state.test().failures());
+        targetGauge(
+                registry,
+                "kvorum_backup_token_missing",
+                "1 if the backups in a target are incomplete, because no copy of the token is known away from the site.",
+                target -> context.lacksToken(target) ? 1 : 0);
         GaugeWithCallback.builder()
                 .name("kvorum_backup_volume_last_success_timestamp_seconds")
                 .help("Time of a volume's newest backup in any target; 0 if there is none.")
@@ -261,6 +264,15 @@ final class BackupHealth {
     }
 
     private void gauge(PrometheusRegistry registry, String name, String help, ToLongFunction<TargetState> value) {
+        targetGauge(
+                registry,
+                name,
+                help,
+                target -> value.applyAsLong(context.state(target).peek()));
+    }
+
+    private void targetGauge(
+            PrometheusRegistry registry, String name, String help, ToLongFunction<BackupTarget> value) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
@@ -269,10 +281,7 @@ final class BackupHealth {
                     try {
                         context.settings()
                                 .targets()
-                                .forEach(target -> gauge.call(
-                                        (double) value.applyAsLong(
-                                                context.state(target).peek()),
-                                        target.text()));
+                                .forEach(target -> gauge.call((double) value.applyAsLong(target), target.text()));
                     } catch (StoreException e) {
                         LOG.atDebug().setCause(e).log("failed to read the backup state for the metrics");
                     }

@@ -73,6 +73,7 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
             isSuspended.set(round.isSuspended());
             round.copies().finish(target);
             outcome.problems().addAll(pruning.applyRetention());
+            new Neighbours(context, target).observe(catalogue);
         });
         if (isSuspended.get() && !result.problems().isEmpty()) {
             return result; // It remains due.

@@ -90,9 +90,6 @@ final class BackupSchedule implements AutoCloseable {
         if (!keys.token().equals(context.server().password().get())) {
             keys = context.keys();
         }
-        if (!targets.stream().allMatch(context.settings()::isDefault)) {
-            context.tokenConfirmation().assumeIfFirst(keys.token());
-        }
         List<String> problems = new ArrayList<>();
         for (BackupTarget target : targets) {
             var operations = new BackupOperations(context, target, _ -> {});

@@ -14,9 +14,13 @@ import tools.jackson.databind.JsonNode;
 public record BackupStatus(List<Target> targets, List<Volume> volumes) {
     public static final String FIELD = "backups";
 
-    /** A configured target, with the times of its last backup and its last restore test. */
+    /**
+     * A configured target, with the times of its last backup and its last restore test.
+     *
+     * @param tokenMissing true if its backups are incomplete, because no copy of the token is known away from the site
+     */
     public record Target(
-            String name, @Nullable Instant saved, @Nullable Instant tested) {}
+            String name, @Nullable Instant saved, @Nullable Instant tested, boolean tokenMissing) {}
 
     /** A local-path volume that has not opted out, with its newest backup in any target. */
     public record Volume(
@@ -39,7 +43,8 @@ public record BackupStatus(List<Target> targets, List<Volume> volumes) {
                                 .map(each -> new Target(
                                         each.path("name").asString(""),
                                         StatusJson.time(each.path("saved")),
-                                        StatusJson.time(each.path("tested"))))
+                                        StatusJson.time(each.path("tested")),
+                                        each.path("tokenMissing").asBoolean(false)))
                                 .toList(),
                         json.path("volumes")
                                 .valueStream()

@@ -88,7 +88,8 @@ public final class OfflineTarget implements AutoCloseable {
     /** The files from which a cluster is reset. The snapshot exists until the target is closed. */
     public record Download(Path snapshot, BundleContent content) {}
 
-    public Download download(SitePlan plan) throws IOException, InterruptedException {
+    /** @param isTokenSupplied false if the token is that of this host */
+    public Download download(SitePlan plan, boolean isTokenSupplied) throws IOException, InterruptedException {
         Path directory = catalogue.extract(plan.backup());
         BundleContent content = BundleContent.parse(Files.readAllBytes(directory.resolve(ClusterRepository.BUNDLE)));
         Path snapshot = directory.resolve("restore.db");
@@ -96,7 +97,8 @@ public final class OfflineTarget implements AutoCloseable {
                 directory.resolve(ClusterRepository.SNAPSHOT),
                 snapshot,
                 content.token(),
-                catalogue.keys().token());
+                catalogue.keys().token(),
+                isTokenSupplied);
         return new Download(snapshot, new BundleContent(catalogue.keys().token(), content.files()));
     }
 

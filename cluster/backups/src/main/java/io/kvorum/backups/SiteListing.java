@@ -10,7 +10,6 @@ import io.kvorum.model.task.Threads;
 import io.kvorum.restic.RepositoryFiles;
 import io.kvorum.snapshots.S3Options;
 import io.kvorum.status.SiteSummary;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -33,9 +32,9 @@ import tools.jackson.core.JacksonException;
  * @param sites one for each file; a file that cannot be read has the health {@code invalid}
  */
 public record SiteListing(List<SiteSummary> sites) {
-    private static final Duration SILENCE = Duration.ofHours(1);
+    static final Duration SILENCE = Duration.ofHours(1);
+
     private static final List<String> ORDER = List.of("silent", "invalid", "unavailable", "degraded", "healthy");
-    private static final int MAX_FILE_BYTES = 16 << 10;
     private static final int MAX_SITES = 20_000;
     private static final int THREADS = 12;
 
@@ -103,12 +102,7 @@ public record SiteListing(List<SiteSummary> sites) {
     private static SiteSummary summary(RepositoryFiles files, String path, Instant now) {
         String file = path.substring(path.lastIndexOf('/') + 1);
         try {
-            var content = new ByteArrayOutputStream();
-            files.read(
-                    path + SiteSummaries.FILE,
-                    new RepositoryFiles.Span(0, MAX_FILE_BYTES),
-                    (length, stream) -> RepositoryFiles.copy(stream, content, Math.min(length, MAX_FILE_BYTES)));
-            SiteSummary site = ServerJson.read(content.toByteArray(), SiteSummary.class);
+            SiteSummary site = ServerJson.read(SummaryFiles.readOne(files, path), SiteSummary.class);
             Instant time = site.time();
             if (time != null
                     && SiteSummaries.directoryOf(site.site()).equals(file)

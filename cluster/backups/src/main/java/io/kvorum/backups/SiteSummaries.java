@@ -1,7 +1,6 @@
 package io.kvorum.backups;
 
 import io.kvorum.backups.storage.BackupTarget;
-import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.Sha256;
 import io.kvorum.model.task.BackgroundTask;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Writes the {@link SiteSummary} to the buckets and directories of the backups. Without such a target, it starts nothing. Thread-safe. */
@@ -25,6 +25,8 @@ final class SiteSummaries implements ServerComponent {
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
     private static final Duration MAX_AGE = Duration.ofMinutes(15);
+    /** Each request to a bucket has a price. */
+    private static final Duration BUCKET_INTERVAL = Duration.ofMinutes(5);
 
     private record Written(SiteSummary content, long nanos) {}
 
@@ -32,6 +34,7 @@ final class SiteSummaries implements ServerComponent {
     private final Supplier<ClusterStatus> status;
     private final List<BackupTarget> targets;
     private final Map<BackupTarget, Written> written = new HashMap<>();
+    private final Map<BackupTarget, Long> readNanos = new HashMap<>();
     private final BackgroundTask task = BackgroundTask.named("site-summary")
             .after(CHECK_INTERVAL)
             .every(CHECK_INTERVAL)
@@ -70,14 +73,11 @@ final class SiteSummaries implements ServerComponent {
                 .sorted()
                 .limit(1)
                 .allMatch(current.reportedBy()::equals);
-        String file = DIRECTORY + "/" + directoryOf(summary.site()) + FILE;
         List<String> failures = new ArrayList<>();
         for (BackupTarget target : targets) {
             try {
-                if ((isFirst || !target.isS3())
-                        && isDue(target, summary)
-                        && context.targets().replace(target, file, ServerJson.write(summary))) {
-                    written.put(target, new Written(summary, System.nanoTime()));
+                if (isFirst || !target.isS3()) {
+                    update(target, summary);
                 }
             } catch (IOException | EnvironmentFailed e) {
                 failures.add(target + ": " + e.getMessage());
@@ -85,6 +85,24 @@ final class SiteSummaries implements ServerComponent {
         }
         if (!failures.isEmpty()) {
             throw new IOException("failed to write the site's summary to " + failures.getFirst());
+        }
+    }
+
+    /** Also looks for other clusters, so that the first one in a target need not wait for its next backup. */
+    private void update(BackupTarget target, SiteSummary summary) throws IOException {
+        boolean isDue = isDue(target, summary);
+        Long last = readNanos.get(target);
+        if (!isDue && target.isS3() && last != null && System.nanoTime() - last < BUCKET_INTERVAL.toNanos()) {
+            return;
+        }
+        Optional<SummaryFiles> existing = new Neighbours(context, target).observeSummaries();
+        readNanos.put(target, System.nanoTime());
+        if (isDue && existing.isPresent()) {
+            SiteSummary named = existing.get().withFreeName(summary);
+            String file = DIRECTORY + "/" + directoryOf(named.site()) + FILE;
+            if (context.targets().replace(target, file, existing.get().content(named))) {
+                written.put(target, new Written(summary, System.nanoTime()));
+            }
         }
     }
 

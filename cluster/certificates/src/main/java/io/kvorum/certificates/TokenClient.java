@@ -214,10 +214,11 @@ public final class TokenClient {
     /**
      * Rotates the server token. Credentials that nodes obtained with the old token stay valid.
      *
+     * @param isSupplied false if the new token was generated
      * @return {@link #ROTATED}, or a message that names the servers that were not notified and what to do there
      */
-    public String rotate(String oldToken, String newPassword) {
-        var request = ServerRequest.post(TokenRotation.PATH, new TokenRotation.Request(newPassword, false));
+    public String rotate(String oldToken, String newPassword, boolean isSupplied) {
+        var request = ServerRequest.post(TokenRotation.PATH, new TokenRotation.Request(newPassword, false, isSupplied));
         try {
             String message = TrustedCluster.find(
                             server, ServerToken.parse(oldToken).as("server"))

@@ -48,10 +48,14 @@ public final class TokenRotation implements Endpoint {
     private final Supplier<List<String>> otherServers;
     private volatile ServerToken token;
 
-    /** @param isPassedOn true if another server has rotated the token already */
+    /**
+     * @param isPassedOn true if another server has rotated the token already
+     * @param isSupplied true if the operator has chosen the new token, and so has a copy
+     */
     record Request(
             String newToken,
-            @JsonInclude(Include.NON_DEFAULT) boolean isPassedOn) {
+            @JsonInclude(Include.NON_DEFAULT) boolean isPassedOn,
+            @JsonInclude(Include.NON_DEFAULT) boolean isSupplied) {
         @Override
         public String toString() {
             return "token rotation";
@@ -91,6 +95,7 @@ public final class TokenRotation implements Endpoint {
         }
         try {
             List<String> untold = rotate(wanted);
+            recordOrigin(wanted, request.isSupplied());
             ServerJson.respondWithText(
                     exchange,
                     200,
@@ -101,6 +106,19 @@ public final class TokenRotation implements Endpoint {
                                     .formatted(String.join(", ", untold)));
         } catch (StoreException | IOException e) {
             ServerJson.respondWithText(exchange, 503, "failed to re-encrypt the bootstrap data: " + e.getMessage());
+        }
+    }
+
+    /** The rotation has succeeded even if this fails. The status then asks for a confirmation. */
+    private void recordOrigin(String password, boolean isSupplied) {
+        try {
+            if (isSupplied) {
+                new TokenConfirmation(store).confirm(password);
+            } else {
+                new TokenConfirmation(store).settle(password, false);
+            }
+        } catch (StoreException e) {
+            LOG.atDebug().setCause(e).log("failed to record the origin of the new token");
         }
     }
 
@@ -151,8 +169,8 @@ public final class TokenRotation implements Endpoint {
     }
 
     private List<String> tellOthers(ServerToken old, ServerToken fresh) {
-        ServerRequest request =
-                ServerRequest.post(PATH, new Request(fresh.password(), true)).within(LIMIT);
+        ServerRequest request = ServerRequest.post(PATH, new Request(fresh.password(), true, false))
+                .within(LIMIT);
         List<String> untold = new ArrayList<>();
         for (String server : otherServers.get()) {
             try {

@@ -11,8 +11,8 @@ class TokenMessagesTest {
 
     @Test
     void onlyAServerMarksARotationAsPassedOn() {
-        assertWireForm(new TokenRotation.Request("p", false), "{'newToken':'p'}");
-        assertWireForm(new TokenRotation.Request("p", true), "{'newToken':'p','isPassedOn':true}");
+        assertWireForm(new TokenRotation.Request("p", false, false), "{'newToken':'p'}");
+        assertWireForm(new TokenRotation.Request("p", true, false), "{'newToken':'p','isPassedOn':true}");
         assertWireForm(new ServerJson.Message(TokenClient.ROTATED), "{'message':'rotated'}");
     }
 

@@ -24,6 +24,13 @@ final class RolloutSteps {
     /** The checks whose problems a restart does not cause, or that a change of settings causes on purpose. */
     private static final Set<String> UNRELATED_CHECKS = Set.of("backups", "snapshot", "certificate", "flags");
 
+    /** An upgrade may be the remedy for the first two, and does not depend on the others. */
+    private static final List<ProblemKind> NO_OBSTACLES = List.of(
+            ProblemKind.UPGRADE_FAILED,
+            ProblemKind.NODE_ROLLED_BACK,
+            ProblemKind.TOKEN_COPY_MISSING,
+            ProblemKind.BACKUP_TARGET_SHARED);
+
     private final Duration healthPeriod;
     private String step = "";
     private Duration startedAt = Duration.ZERO;
@@ -39,7 +46,7 @@ final class RolloutSteps {
     /** Returns the problems that keep an upgrade from starting. The failure of an earlier change does not. */
     static List<HealthProblem> obstacles(List<HealthProblem> problems) {
         return problems.stream()
-                .filter(each -> !each.is(ProblemKind.UPGRADE_FAILED) && !each.is(ProblemKind.NODE_ROLLED_BACK))
+                .filter(each -> NO_OBSTACLES.stream().noneMatch(each::is))
                 .toList();
     }
 

@@ -6,8 +6,11 @@ import io.kvorum.model.health.ProblemKind;
 import io.kvorum.site.Rollout.Phase;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.RequestRejected;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 
@@ -85,6 +88,18 @@ public final class SiteRecord {
                     "the %s is still running; follow it with k3s upgrade --status, or end it with k3s upgrade --cancel"
                             .formatted(running.change().subject()));
         });
+    }
+
+    /** Adds to the settings without a rollout, for a server that already runs with these values. */
+    public void addSettings(Map<String, List<String>> changes, SettingsCipher cipher) throws IOException {
+        SiteState state = read();
+        Map<String, List<String>> values = new TreeMap<>(cipher.decrypt(state.settings()));
+        values.putAll(changes);
+        var next =
+                new SiteState(cipher.encrypt(values), state.rollout(), state.rejectedVersions(), state.channelError());
+        if (!record.update(found -> found.equals(state) ? next : found).equals(next)) {
+            throw new IOException("the site's settings have just changed");
+        }
     }
 
     void noteChannel(String error) {

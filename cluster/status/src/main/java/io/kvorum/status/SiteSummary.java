@@ -63,7 +63,12 @@ public record SiteSummary(
                 (int) status.nodes().stream()
                         .filter(status::isReadyAndReachable)
                         .count(),
-                times(backups.path("targets").valueStream(), "saved")
+                times(
+                                backups.path("targets")
+                                        .valueStream()
+                                        .filter(target ->
+                                                !target.path("tokenMissing").asBoolean(false)),
+                                "saved")
                         .max(Comparator.naturalOrder())
                         .orElse(null),
                 times(volumes.stream(), "time").min(Comparator.naturalOrder()).orElse(null),
@@ -83,8 +88,16 @@ public record SiteSummary(
     }
 
     public SiteSummary withHealth(String verdict) {
+        return with(site, verdict);
+    }
+
+    public SiteSummary withSite(String name) {
+        return with(name, health);
+    }
+
+    private SiteSummary with(String name, String verdict) {
         return new SiteSummary(
-                site,
+                name,
                 time,
                 verdict,
                 version,

@@ -157,7 +157,8 @@ public final class BackupCommand extends CommandGroup {
     @Command(
             name = "confirm-token",
             mixinStandardHelpOptions = true,
-            description = "After a token rotation, check the copy of the token that is stored away from the site.")
+            description =
+                    "Check the copy of the token that is stored away from the site. Until then, backups to a disk or bucket are incomplete.")
     static final class ConfirmToken implements Callable<Integer> {
         @Mixin
         private BackupFlags flags;

@@ -126,6 +126,10 @@ final class BackupFlags {
         return Files.isDirectory(Targets.peersDirectory(NodeFile.SERVER.in(dataDir())));
     }
 
+    boolean namesToken() {
+        return givenToken().isPresent();
+    }
+
     boolean namesTargetAndToken() {
         return !target.isEmpty() && givenToken().isPresent();
     }

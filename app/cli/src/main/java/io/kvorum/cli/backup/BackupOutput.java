@@ -125,6 +125,7 @@ record BackupOutput(OutputFormat format, PrintWriter out, PrintWriter err) {
             out.println(format.text(result));
         }
         out.flush();
+        result.path("warnings").forEach(warning -> progress("warning: " + warning.asString()));
         result.path("problems").forEach(problem -> progress("error: " + problem.asString()));
         return result.path("problems").isEmpty() ? 0 : 1;
     }

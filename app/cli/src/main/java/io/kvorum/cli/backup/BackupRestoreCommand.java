@@ -172,7 +172,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
                 SiteRestore.requireStopped(plan.backup());
             }
             plan.requests().forEach(request -> output.progress(request.planLine()));
-            restore.run(target.download(plan), flags.target(), s3.given(), isDrill, output::progress);
+            restore.run(
+                    target.download(plan, flags.namesToken()), flags.target(), s3.given(), isDrill, output::progress);
         }
         return OfflineTarget.describe(plan);
     }

@@ -157,7 +157,8 @@ record StatusText(ClusterStatus status) {
                 : String.join(
                         ", ",
                         backups.targets().stream()
-                                .map(target -> target.name() + " " + age(target.saved()))
+                                .map(target -> target.name() + " " + age(target.saved())
+                                        + (target.tokenMissing() ? " (incomplete)" : ""))
                                 .toList());
         int total = backups.volumes().size();
         return total == 0

@@ -68,6 +68,10 @@ final class BackupOptions {
                 .toList();
     }
 
+    static boolean hasDefaultTarget(Settings settings) {
+        return !settings.isOn(DISABLE_DEFAULT) && !settings.isOn(DRILL);
+    }
+
     static BackupSettings read(Settings settings) {
         Set<BackupTarget> targets = new LinkedHashSet<>();
         for (String text : settings.list(TARGET)) {
@@ -82,8 +86,7 @@ final class BackupOptions {
                 settings.problem(String.valueOf(e.getMessage()));
             }
         }
-        boolean hasDefault =
-                !settings.isOn(DISABLE_DEFAULT) && !settings.isOn(DRILL) && targets.add(BackupTarget.PEERS);
+        boolean hasDefault = hasDefaultTarget(settings) && targets.add(BackupTarget.PEERS);
         int kibibytes = settings.get(BANDWIDTH);
         if (kibibytes != 0 && kibibytes < MIN_KIBIBYTES) {
             settings.problem("--backup-bandwidth-limit must be 0, or at least " + MIN_KIBIBYTES);

@@ -25,8 +25,13 @@ public final class ConfigurationFiles {
     /**
      * @param unknownKeys those that are an option of neither servers nor agents
      * @param misnamed describes a file that was probably meant as the default one
+     * @param restoreSources the backup targets that a restore has added. They override no other source of the option.
      */
-    record Content(Map<String, List<String>> values, List<String> unknownKeys, Optional<String> misnamed) {}
+    record Content(
+            Map<String, List<String>> values,
+            List<String> unknownKeys,
+            Optional<String> misnamed,
+            List<String> restoreSources) {}
 
     Content read(OptionTable table, Optional<String> named, List<String> problems, List<String> warnings) {
         Path first = named.map(Path::of).orElse(defaultFile);
@@ -39,7 +44,7 @@ public final class ConfigurationFiles {
                 .filter(file -> named.isEmpty() && Files.exists(file) && !Files.exists(defaultFile))
                 .map(file -> "%s is not read; rename it to %s".formatted(file, defaultFile.getFileName()));
         misnamed.ifPresent(warnings::add);
-        return new Content(merged.values, List.copyOf(merged.unknownKeys), misnamed);
+        return new Content(merged.values, List.copyOf(merged.unknownKeys), misnamed, merged.restoreSources);
     }
 
     /** Returns true if the first file can be read only once, as with {@code --config <(command)}. */
@@ -75,6 +80,7 @@ public final class ConfigurationFiles {
         private final List<String> warnings;
         private final Map<String, List<String>> values = new TreeMap<>();
         private final Set<String> unknownKeys = new TreeSet<>();
+        private final List<String> restoreSources = new ArrayList<>();
 
         Merged(OptionTable table, List<String> problems, List<String> warnings) {
             this.table = table;
@@ -121,6 +127,8 @@ public final class ConfigurationFiles {
                         .toList();
                 if (given.size() > 1 && !option.isRepeatable()) {
                     problems.add("%s: %s takes one value, not a list".formatted(file, name));
+                } else if (key.equals(RestoreSettings.TARGET + "+") && file.endsWith(RestoreSettings.DROP_IN)) {
+                    restoreSources.addAll(given);
                 } else if (!given.isEmpty()) {
                     set(option, given, appends);
                 } else if (!appends

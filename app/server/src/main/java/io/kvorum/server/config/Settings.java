@@ -44,6 +44,7 @@ public final class Settings {
     private boolean isReviewed;
     private Local local = new Local(Map.of(), List.of(), List.of());
     private Map<String, List<String>> siteValues = Map.of();
+    private List<String> restoreSources = List.of();
     private @Nullable LoadedFiles loadedFiles;
     private SortedMap<String, String> startAnnotations = Collections.emptySortedMap();
 
@@ -73,6 +74,7 @@ public final class Settings {
         ConfigurationFiles.Content content = files.read(table, file, settings.problems, settings.warnings);
         Map<String, List<String>> ofFiles = content.values();
         settings.loadedFiles = new LoadedFiles(files, table, file, content);
+        settings.restoreSources = content.restoreSources();
         settings.values.putAll(ofFiles);
         settings.startAnnotations = NodeConfigAnnotations.of(table, ofFiles, arguments, environment);
         for (String hidden : environment.getOrDefault(HIDDEN_FLAGS, "").split(",")) {
@@ -111,6 +113,14 @@ public final class Settings {
         table.options()
                 .filter(option -> option.isSiteWide() && site.containsKey(option.name()) && !isLocal(option))
                 .forEach(option -> values.put(option.name(), site.get(option.name())));
+        if (!restoreSources.isEmpty()) {
+            values.merge(
+                    RestoreSettings.TARGET,
+                    restoreSources,
+                    (own, added) -> Stream.concat(own.stream(), added.stream())
+                            .distinct()
+                            .toList());
+        }
         if (isOn(BackupOptions.DRILL)) {
             BackupOptions.OF_THE_SITE.forEach(values::remove);
             values.computeIfPresent(
@@ -150,6 +160,7 @@ public final class Settings {
         copy.problems.addAll(local.problems());
         copy.warnings.addAll(local.warnings());
         copy.loadedFiles = loadedFiles;
+        copy.restoreSources = restoreSources;
         copy.startAnnotations = startAnnotations;
         copy.addSiteValues(site);
         return copy;

@@ -10,12 +10,15 @@ import io.kvorum.membership.TrustedCluster;
 import io.kvorum.model.OperatorError;
 import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.ServerToken;
+import io.kvorum.server.config.RestoreSettings;
+import io.kvorum.site.SiteSettingsFile;
 import io.kvorum.snapshots.restore.BundleContent;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -29,7 +32,6 @@ public record SiteRestore(Path configFile, Path dataDirectory, Map<String, Strin
     private static final Set<String> OMITTED = Set.of("token", "token-file", "node-name");
 
     private static final String DRILL = "backup-drill: true\n";
-    private static final String DROP_IN = "zz-restore.yaml";
 
     /** @throws OperatorError if a node runs here, or the host has a datastore that must not be replaced */
     public void checkHost(boolean replacesDatastore) throws IOException {
@@ -86,34 +88,71 @@ public record SiteRestore(Path configFile, Path dataDirectory, Map<String, Strin
             Consumer<String> notes)
             throws IOException {
         boolean hadDrill = hasDrill();
-        var yaml = new StringBuilder(
-                "# Written by k3s backup restore.\nbackup-target+: [%s]\n".formatted(quoted(target.text())));
-        if (target.isS3()) {
-            s3.forEach((name, value) -> yaml.append("etcd-s3-%s: %s\n".formatted(name, quoted(value))));
-        }
-        yaml.append("data-dir: %s\n".formatted(quoted(dataDirectory.toString())));
         // After an interruption, neither the site's settings nor an earlier drill's data may run without the drill's
         // restrictions.
-        AtomicFile.write(dropIn(), yaml + (isDrill || hadDrill ? DRILL : ""), "rw-------");
-        notes.accept("wrote " + dropIn());
+        String drill = isDrill || hadDrill ? DRILL : "";
+        String dataDir = "data-dir: %s\n".formatted(quoted(dataDirectory.toString()));
+        writeDropIn(dataDir + drill);
         // A site that was restored itself has a file of the same name.
         var files = new TreeMap<>(download.content().files());
-        files.remove("config/config.yaml.d/" + DROP_IN);
-        new BundleContent(download.content().token(), files)
-                .put(BundleRestore.directories(configFile, dataDirectory), OMITTED, hadDrill, notes);
+        files.remove("config/config.yaml.d/" + RestoreSettings.DROP_IN);
+        var content = new BundleContent(download.content().token(), files);
+        content.put(BundleRestore.directories(configFile, dataDirectory), OMITTED, hadDrill, notes);
+        writeDropIn(drill);
+        String own = RestoreSettings.dataDirectory(configFile).equals(dataDirectory) ? "" : dataDir;
+        own += configureSource(content, target, s3, notes);
+        writeDropIn(own + drill);
         ServerReset.runWithoutReport(
                 new BundleRestore(configFile, dataDirectory, environment)
                         .config(download.snapshot(), download.content().token()),
                 InstantSource.system(),
                 notes);
         if (hadDrill && !isDrill) {
-            AtomicFile.write(dropIn(), yaml.toString(), "rw-------");
+            writeDropIn(own);
+        }
+        if (Files.exists(dropIn())) {
+            notes.accept("wrote " + dropIn());
         }
     }
 
-    /** The name sorts last, so that it overrides the restored files. */
+    /**
+     * Changes the site's settings so that the servers reach the source. Any later change overrides them.
+     *
+     * @return the lines for the drop-in file
+     */
+    String configureSource(BundleContent content, BackupTarget source, Map<String, String> s3, Consumer<String> notes)
+            throws IOException {
+        Path serverDirectory = NodeFile.SERVER.in(dataDirectory);
+        SiteSettingsFile.returnTo(serverDirectory, content.siteSettings());
+        Map<String, List<String>> changes = new RestoreSettings(configFile, dataDirectory).changes(source, s3);
+        if (changes.isEmpty()) {
+            return "";
+        }
+        SiteSettingsFile.read(serverDirectory).withRestored(changes).write(serverDirectory);
+        content.withdraw(BundleRestore.directories(configFile, dataDirectory), OMITTED, changes.keySet());
+        Set<String> overridden = new RestoreSettings(configFile, dataDirectory).overridden(changes.keySet());
+        for (String key : changes.keySet()) {
+            notes.accept(
+                    overridden.contains(key) && !key.equals(RestoreSettings.TARGET)
+                            ? "this host's configuration overrides the %s of this command; correct it before you start the server"
+                                    .formatted(key)
+                            : "changed the site setting %s for %s".formatted(key, source));
+        }
+        return overridden.contains(RestoreSettings.TARGET)
+                ? "%s+: [%s]\n".formatted(RestoreSettings.TARGET, quoted(source.text()))
+                : "";
+    }
+
+    private void writeDropIn(String yaml) throws IOException {
+        if (!yaml.isEmpty()) {
+            AtomicFile.write(dropIn(), "# Written by k3s backup restore.\n" + yaml, "rw-------");
+        } else if (Files.exists(dropIn())) {
+            AtomicFile.delete(dropIn());
+        }
+    }
+
     private Path dropIn() {
-        return configFile.resolveSibling(configFile.getFileName() + ".d/" + DROP_IN);
+        return configFile.resolveSibling(configFile.getFileName() + ".d/" + RestoreSettings.DROP_IN);
     }
 
     private static String quoted(String text) {

@@ -96,6 +96,8 @@ public enum ProblemKind {
     BACKUP_TEST_FAILED("BackupTestFailed", WARNING, TENANT),
     VOLUME_BACKUP_MISSING("VolumeBackupMissing", ADVICE, TENANT),
     BACKUP_SECOND_WRITER("BackupSecondWriter", WARNING, CLUSTER),
+    BACKUP_TARGET_SHARED("BackupTargetShared", WARNING, CLUSTER),
+    TOKEN_COPY_MISSING("TokenCopyMissing", WARNING, CLUSTER),
     TOKEN_COPY_OUTDATED("TokenCopyOutdated", WARNING, CLUSTER),
     RESTORE_DRILL("RestoreDrill", ADVICE, CLUSTER),
     VOLUME_NOT_SAVED("VolumeNotSaved", ADVICE, TENANT),

@@ -348,7 +348,12 @@ record Remedy(String action, String check, String command) {
                         "Stop the copy that is not the site. Then run `k3s backup prune --other-writers` on the site, which hides the copy's backups for 14 days and then deletes them.",
                         "backups",
                         "k3s backup list");
-            case TOKEN_COPY_OUTDATED ->
+            case BACKUP_TARGET_SHARED ->
+                new Remedy(
+                        "Give each cluster its own directory or S3 prefix in backup-target.",
+                        "backups",
+                        "k3s backup list");
+            case TOKEN_COPY_MISSING, TOKEN_COPY_OUTDATED ->
                 new Remedy(
                         "Store server/token away from the site, and run `k3s backup confirm-token` with that copy in K3S_TOKEN.",
                         "backups",

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -97,8 +98,13 @@ public final class SiteInventory {
         return node(name).filter(SiteNode::isReady).isPresent();
     }
 
-    /** Selects a node for volumes that leave one node together; see {@link #select}. */
     public Optional<String> nodeFor(List<LocalVolume> moved, Collection<String> alsoUsed) throws IOException {
+        return nodeFor(moved, alsoUsed, _ -> 0);
+    }
+
+    /** Selects a node for volumes that leave one node together; see {@link #select}. */
+    public Optional<String> nodeFor(
+            List<LocalVolume> moved, Collection<String> alsoUsed, ToIntFunction<String> preference) throws IOException {
         List<String> names = moved.stream()
                 .map(volume -> volume.json().at("/spec/storageClassName").asString(""))
                 .toList();
@@ -109,21 +115,27 @@ public final class SiteInventory {
                         .filter(each -> names.contains(each.getMetadata().getName()))
                         .toList(),
                 Stream.concat(volumes().stream().map(LocalVolume::node), alsoUsed.stream())
-                        .toList());
+                        .toList(),
+                preference);
     }
 
     /**
      * Selects among the Ready nodes that the classes allow. An agent gets only the data of another agent, and only if no trusted node
-     * accepts pods. Among equals, the node with the fewest volumes wins.
+     * accepts pods. Among equals, the highest preference wins, and then the fewest volumes.
      */
     static Optional<String> select(
-            List<SiteNode> nodes, String previous, List<StorageClass> classes, List<String> used) {
+            List<SiteNode> nodes,
+            String previous,
+            List<StorageClass> classes,
+            List<String> used,
+            ToIntFunction<String> preference) {
         boolean wasOnAgent = nodes.stream().anyMatch(node -> node.name().equals(previous) && !node.isTrusted());
         return nodes.stream()
                 .filter(node -> node.isReady() && (node.isTrusted() || wasOnAgent))
                 .filter(node -> classes.stream().allMatch(each -> VolumeMatch.isInTopology(each, node.labels())))
                 .min(Comparator.comparing((SiteNode node) -> !node.acceptsPods())
                         .thenComparing(node -> !node.isTrusted())
+                        .thenComparingInt(node -> -preference.applyAsInt(node.name()))
                         .thenComparingInt(node -> Collections.frequency(used, node.name()))
                         .thenComparing(SiteNode::name))
                 .map(SiteNode::name);

@@ -9,7 +9,9 @@ import io.kvorum.supervisor.ClusterApi;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import tools.jackson.databind.node.ObjectNode;
@@ -22,6 +24,9 @@ public final class RestorePlanner {
     private final RestoreOrder order;
     private final List<CopySelector.Target> targets;
     private final Plan plan = new Plan(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    /** The new node for the volumes of an absent one. They stay together, because a pod may use several. */
+    private final Map<String, String> successors = new HashMap<>();
+
     private final SiteInventory site;
     private final VolumeObjects objects;
 
@@ -91,7 +96,7 @@ public final class RestorePlanner {
             return RestoreRequest.of(
                     found.source(),
                     created,
-                    node(created),
+                    node(created, true),
                     RestoreRequest.Options.ofCommand(NodeJob.Existing.REJECT, existing.isEmpty()));
         }
         // A claim's owner can name any volume, so the volume must name the claim too.
@@ -116,7 +121,7 @@ public final class RestorePlanner {
     }
 
     private RestoreRequest intoExisting(RestoreRequest.Source source, LocalVolume volume) throws IOException {
-        String node = node(volume);
+        String node = node(volume, false);
         String claim = volume.volume().claimKey();
         if (volume.volume().isShared() && !objects.podsElsewhere(volume, node).isEmpty()) {
             throw new BackupFailed("pods on several nodes use %s; stop them first".formatted(claim));
@@ -131,7 +136,8 @@ public final class RestorePlanner {
         return RestoreRequest.of(source, volume, node, RestoreRequest.Options.ofCommand(existing, false));
     }
 
-    private String node(LocalVolume volume) throws IOException {
+    /** @param isNew true if the volume's node is only that of its backup */
+    private String node(LocalVolume volume, boolean isNew) throws IOException {
         String wanted = order.toNode().isEmpty() ? volume.node() : order.toNode();
         if (site.isReady(wanted)) {
             return wanted;
@@ -139,8 +145,16 @@ public final class RestorePlanner {
         if (!order.toNode().isEmpty() && site.node(wanted).isEmpty()) {
             throw new BackupFailed("--to-node: there is no node named " + wanted);
         }
-        return site.nodeFor(List.of(volume), List.of())
-                .filter(_ -> order.toNode().isEmpty() && !order.node().isEmpty())
+        // A node that is only down may return with newer data.
+        boolean mayMove = isNew
+                || !order.node().isEmpty()
+                || volume.volume().isShared()
+                || site.node(wanted).isEmpty();
+        if (order.toNode().isEmpty() && mayMove && !successors.containsKey(wanted)) {
+            site.nodeFor(List.of(volume), List.of(), NodePreference.read(objects.api(), volume, site.volumes()))
+                    .ifPresent(node -> successors.put(wanted, node));
+        }
+        return Optional.ofNullable(mayMove ? successors.get(wanted) : null)
                 .orElseThrow(() ->
                         new BackupFailed("node %s is not Ready; select another with --to-node".formatted(wanted)));
     }

@@ -7,6 +7,7 @@ import io.kvorum.backups.repository.SavedVolume;
 import io.kvorum.backups.state.BackupRecords;
 import io.kvorum.backups.state.WriterRecord;
 import io.kvorum.backups.storage.BackupTarget;
+import io.kvorum.certificates.TokenConfirmation;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.mvcc.KeyValue;
@@ -150,23 +151,31 @@ public record SitePlan(
     /**
      * Copies the backup's snapshot with the requests in it, so that no cluster can exist without them. The bootstrap data is encrypted
      * with the current token, so that restoring an old backup does not undo a token rotation.
+     *
+     * @param isSupplied true if the operator has given the current token to the command
      */
-    public void writeSnapshot(Path original, Path copy, String oldPassword, String password) {
+    public void writeSnapshot(Path original, Path copy, String oldPassword, String password, boolean isSupplied) {
         try (SnapshotFile snapshot = SnapshotFile.open(original)) {
             SnapshotWriter.write(
                     copy,
                     (bucket, visitor) -> snapshot.scan(
                             bucket,
                             (key, value) -> visitor.visit(
-                                    key, bucket == EtcdBucket.KEY ? edit(value, oldPassword, password) : value)));
+                                    key,
+                                    bucket == EtcdBucket.KEY
+                                            ? edit(value, oldPassword, password, isSupplied)
+                                            : value)));
         }
     }
 
-    private Bytes edit(Bytes record, String oldPassword, String password) {
+    private Bytes edit(Bytes record, String oldPassword, String password, boolean isSupplied) {
         KeyValue item = RecordCodec.decode(record);
         String key = item.key().bytes().utf8();
         if (item.value().length() == 0) {
             return record;
+        }
+        if (key.equals(TokenConfirmation.KEY)) {
+            return isSupplied ? encode(item, key, TokenConfirmation.confirmedValue(password)) : record;
         }
         if (key.startsWith(BackupRecords.PREFIX) && !key.equals(BackupRecords.PREFIX + WriterRecord.NAME)) {
             return encode(

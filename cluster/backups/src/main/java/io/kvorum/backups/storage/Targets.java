@@ -56,6 +56,11 @@ public final class Targets {
             @Nullable DiskShare share,
             boolean isApart) {}
 
+    /** Reads files without changing them. */
+    public interface Reader<T> {
+        T read(RepositoryFiles files) throws IOException;
+    }
+
     private final Host host;
     private final BandwidthLimit bandwidth;
     private final Supplier<S3Options> s3;
@@ -103,6 +108,17 @@ public final class Targets {
         List<Location> locations = bucket == null ? onServers(target) : List.of(Location.ofBucket(guarded(bucket)));
         Directories.createPrivate(scratch);
         return new OpenTarget(target, locations, host.programs(), scratch, bucket == null ? () -> {} : bucket::close);
+    }
+
+    /** Reads from a bucket, or from a directory of this server. Returns empty if that is not mounted. */
+    public <T> Optional<T> read(BackupTarget target, Reader<T> reader) throws IOException {
+        if (!target.isS3()) {
+            DirectoryFiles files = directory(target.text());
+            return files.check(false).isEmpty() ? Optional.of(reader.read(files)) : Optional.empty();
+        }
+        try (var bucket = new BucketFiles(target.s3Settings(s3.get()), new BandwidthLimit(0), host.scratch())) {
+            return Optional.of(reader.read(bucket));
+        }
     }
 
     /** Writes a small file in place of an earlier one. Returns false if the target is a directory that this server has not mounted. */

@@ -17,9 +17,9 @@ class SiteInventoryTest {
 
     @Test
     void dataOfAServerOrAnUnknownNodeNeverGoesToAnAgent() {
-        assertThat(SiteInventory.select(List.of(AGENT, SERVER), "deleted", List.of(), List.of("server")))
+        assertThat(SiteInventory.select(List.of(AGENT, SERVER), "deleted", List.of(), List.of("server"), _ -> 0))
                 .contains("server");
-        assertThat(SiteInventory.select(List.of(AGENT), "deleted", List.of(), List.of()))
+        assertThat(SiteInventory.select(List.of(AGENT), "deleted", List.of(), List.of(), _ -> 0))
                 .isEmpty();
     }
 
@@ -29,12 +29,21 @@ class SiteInventoryTest {
         StorageClass back = Json.read(
                 "allowedTopologies: [{matchLabelExpressions: [{key: zone, values: [back]}]}]", StorageClass.class);
 
-        assertThat(SiteInventory.select(nodes, "lost", List.of(), List.of("server")))
+        assertThat(SiteInventory.select(nodes, "lost", List.of(), List.of("server"), _ -> 0))
                 .contains("server");
-        assertThat(SiteInventory.select(nodes, "lost", List.of(back), List.of()))
+        assertThat(SiteInventory.select(nodes, "lost", List.of(back), List.of(), _ -> 0))
                 .contains("agent");
-        assertThat(SiteInventory.select(nodes, "deleted", List.of(back), List.of()))
+        assertThat(SiteInventory.select(nodes, "deleted", List.of(back), List.of(), _ -> 0))
                 .isEmpty();
+    }
+
+    @Test
+    void aPreferredNodeWinsOverOneWithFewerVolumes() {
+        List<SiteNode> nodes = List.of(node("other", true, SERVER.labels()), SERVER);
+
+        assertThat(SiteInventory.select(
+                        nodes, "deleted", List.of(), List.of("server"), name -> name.equals("server") ? 1 : 0))
+                .contains("server");
     }
 
     private static SiteNode node(String name, boolean isReady, Map<String, String> labels) {

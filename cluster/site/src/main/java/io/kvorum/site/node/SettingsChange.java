@@ -47,7 +47,9 @@ public final class SettingsChange implements NodeChange {
     /** Stores the settings of a completed rollout. A server that has missed it, for example before a restore, restarts. */
     public void follow(SiteRecord record) throws IOException {
         Server own = Objects.requireNonNull(server);
-        if (stored(own)
+        if (!stored(own).restored().isEmpty()) {
+            record.addSettings(stored(own).restored(), own.cipher());
+        } else if (stored(own)
                 .checksum()
                 .equals(SiteSettingsFile.checksumOf(record.peek().settings()))) {
             return;

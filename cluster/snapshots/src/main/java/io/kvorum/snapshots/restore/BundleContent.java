@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -113,6 +114,11 @@ public record BundleContent(String token, SortedMap<String, String> files) {
         }
     }
 
+    /** Returns the content of {@code server/site-settings}, if the server had that file. */
+    public Optional<String> siteSettings() {
+        return Optional.ofNullable(files.get(SITE_SETTINGS));
+    }
+
     public byte[] toBytes() {
         ObjectNode document = JsonMapper.shared().createObjectNode().put("token", token);
         ObjectNode texts = document.putObject("files");
@@ -164,6 +170,22 @@ public record BundleContent(String token, SortedMap<String, String> files) {
         }
     }
 
+    /** Comments out settings in the configuration files that {@link #put} has written, so that the site's values apply. */
+    public void withdraw(Directories directories, Set<String> omitted, Set<String> keys) throws IOException {
+        for (var entry : files.entrySet()) {
+            if (isConfiguration(entry.getKey())) {
+                Path file = directories.place(entry.getKey());
+                String written = forAnyMachine(entry.getValue(), omitted);
+                String without = commentOut(written, keys::contains, "now a site setting");
+                if (!without.equals(written)
+                        && Files.exists(file)
+                        && Files.readString(file).equals(written)) {
+                    AtomicFile.write(file, without, "rw-------");
+                }
+            }
+        }
+    }
+
     /** The new host may lack the file's mount, or have it read-only. That must not prevent the restore of the data. */
     private static void putReferenced(Path file, String text, boolean overwrites, Consumer<String> notes) {
         try {
@@ -194,15 +216,20 @@ public record BundleContent(String token, SortedMap<String, String> files) {
 
     /** Comments out the host-specific settings, because the addresses and the server to join belong to the lost host. */
     static String forAnyMachine(String yaml, Set<String> omitted) {
+        return commentOut(
+                yaml, key -> OF_ONE_MACHINE.contains(key) || omitted.contains(key), "specific to the original host");
+    }
+
+    private static String commentOut(String yaml, Predicate<String> isOmitted, String reason) {
         var out = new StringBuilder();
         boolean isLeftOut = false;
         for (String line : yaml.lines().toList()) {
             boolean goesOn = line.startsWith(" ") || line.startsWith("-") || line.isBlank();
             if (!goesOn) {
                 String key = line.split(":", 2)[0].strip().replaceAll("[\"'+]", "");
-                isLeftOut = OF_ONE_MACHINE.contains(key) || omitted.contains(key);
+                isLeftOut = isOmitted.test(key);
             }
-            out.append(isLeftOut && !line.isBlank() ? "# specific to the original host: " : "")
+            out.append(isLeftOut && !line.isBlank() ? "# " + reason + ": " : "")
                     .append(line)
                     .append('\n');
         }

@@ -2,7 +2,6 @@ package io.kvorum.e2e.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.e2e.fixture.Await;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
 import io.kvorum.e2e.fixture.StepByStep;
@@ -129,13 +128,11 @@ class BackupTest {
     @Test
     @Order(6)
     void theSiteIsRestoredOnANewHostWithARotatedToken() throws IOException {
-        site.run("k3s token rotate --token first --new-token second");
-        Await.until(
-                "the new key",
-                BackupSite.LIMIT,
-                () -> lab.log("h1", "kvorum").contains("the new token opens the backups"),
-                () -> site.cluster.log("h1"));
-        assertThat(site.attempt("h1", "k3s status").out()).contains("The token was rotated");
+        site.run("k3s token rotate");
+        assertThat(site.attempt("h1", "k3s status").out()).contains("The token was rotated", "(incomplete)");
+        site.run("k3s token rotate --new-token second");
+        site.await("h1", "k3s backup list --token second --backup-target " + USB);
+        assertThat(site.attempt("h1", "k3s status").out()).doesNotContain("incomplete");
         assertThat(site.failure("k3s backup confirm-token --token first")).contains("not the token");
         site.run("k3s backup confirm-token --token second");
         site.on("h2", MOUNT);
