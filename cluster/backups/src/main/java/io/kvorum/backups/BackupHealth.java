@@ -35,6 +35,9 @@ final class BackupHealth {
     private static final int MAX_NAMES = 5;
     private static final Duration SAVE_TIME = Duration.ofHours(1);
 
+    /** Makes a nightly backup overdue after 37 hours, when the next one and its repetitions have had half a day. */
+    private static final Duration NIGHTLY_INTERVAL = Duration.ofHours(18);
+
     private final BackupContext context;
     private final Optional<Duration> interval;
     private final long startNanos = System.nanoTime();
@@ -46,7 +49,8 @@ final class BackupHealth {
                 ? Optional.empty()
                 : context.settings()
                         .schedule(context.server().caHash())
-                        .flatMap(times -> times.longestInterval(context.server().now()));
+                        .flatMap(times -> times.longestInterval(context.server().now()))
+ .map(longest -> context.settings().isNightly() ? NIGHTLY_INTERVAL : longest);
     }
 
     BackupStatus.Report report() throws IOException {

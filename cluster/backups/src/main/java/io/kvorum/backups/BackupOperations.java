@@ -1,5 +1,9 @@
 package io.kvorum.backups;
 
+import java.time.Duration;
+import io.kvorum.backups.repository.DataPart;
+import io.kvorum.backups.state.BackupRecords;
+import io.kvorum.membership.SharedRecord;
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.BackupManifest;
@@ -37,6 +41,9 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
             this(backups, problems, new ArrayList<>());
         }
     }
+
+    /** The number of scheduled tests of a target that have passed. */
+    record PassedTests(long count) {}
 
     private interface Step {
         void run(BackupCatalogue catalogue, Outcome outcome) throws IOException, InterruptedException;
@@ -161,6 +168,23 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
 
     /** Verifies the named backup, or else the newest, which counts as the restore test. */
     Outcome verify(String name) throws InterruptedException {
+        return verify(name, DataPart.ALL);
+    }
+
+    /** Runs the scheduled restore test. Downloads from a bucket are limited, so each test reads one part of it, until that part passes. */
+    Outcome test(Duration interval) throws InterruptedException {
+        if (!target.isS3()) {
+            return verify("");
+        }
+        SharedRecord<PassedTests> passed = BackupRecords.of(context.server().store(), "tests", target, PassedTests.class, new PassedTests(0));
+        Outcome result = verify("", DataPart.after(passed.read().count(), interval));
+        if (result.problems().isEmpty()) {
+            passed.update(tests -> new PassedTests(tests.count() + 1));
+        }
+        return result;
+    }
+
+    private Outcome verify(String name, DataPart part) throws InterruptedException {
         List<String> damaged = new ArrayList<>();
         Outcome result = attempt((catalogue, outcome) -> {
             BackupHistory history = context.history(catalogue);
@@ -168,7 +192,7 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
             Optional<BackupManifest> backup =
                     name.isEmpty() ? history.line().stream().findFirst() : catalogue.named(name);
             if (backup.isPresent()) {
-                BackupVerifier.Report report = new BackupVerifier(catalogue, progress).verify(backup.get());
+                BackupVerifier.Report report = new BackupVerifier(catalogue, part, progress).verify(backup.get());
                 outcome.backups().add(backup.get());
                 outcome.problems().addAll(report.problems());
                 damaged.addAll(report.damaged());

@@ -71,7 +71,7 @@ final class BackupSchedule implements AutoCloseable {
                 : last.time().getEpochSecond() < slot || last.isOlderThan(RETRY.after(last.failures()), now);
     }
 
-    /** A failed test is repeated after the next complete backup, at growing intervals because it downloads everything. */
+    /** A failed test is repeated after the next complete backup, at growing intervals because it downloads much. */
     static boolean isTestDue(TargetState state, Duration interval, Instant now) {
         TargetState.Attempt last = state.test();
         boolean mayPassNow = last.failures() > 0
@@ -115,7 +115,7 @@ final class BackupSchedule implements AutoCloseable {
                 runIf(
                         target,
                         state -> isTestDue(state, interval, now()),
-                        () -> new BackupOperations(context, target, _ -> {}).verify(""));
+                        () -> new BackupOperations(context, target, _ -> {}).test(interval));
             }
         }
         if (!problems.isEmpty()) {

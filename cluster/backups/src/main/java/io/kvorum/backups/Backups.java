@@ -1,5 +1,6 @@
 package io.kvorum.backups;
 
+import io.kvorum.status.doctor.probe.DoctorPaths;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.SiteInventory;
@@ -43,6 +44,7 @@ public final class Backups implements ServerComponent {
     private final Restores restores;
     private final BackupHealth health;
     private final BackupEndpoint endpoint;
+    private final TargetTrials trials;
     private final ReplacedVolumes replaced;
 
     public Backups(BackupSettings settings, BackupServer server, PrometheusRegistry metrics) {
@@ -85,6 +87,7 @@ public final class Backups implements ServerComponent {
                 server.name());
         this.health = new BackupHealth(context);
         this.endpoint = new BackupEndpoint(context, lock, restores);
+        this.trials = new TargetTrials(context, host.scratch());
         this.replaced = new ReplacedVolumes(context, endpoint);
         if (!settings.targets().isEmpty()) {
             health.register(metrics);
@@ -131,6 +134,7 @@ public final class Backups implements ServerComponent {
     public List<Route> routes() {
         return List.of(
                 Route.of(PATH, List.of("POST"), Route.Access.SERVERS_AND_ADMINISTRATORS, endpoint),
+Route.of(DoctorPaths.TARGETS, List.of("POST"), Route.Access.SERVERS_AND_ADMINISTRATORS, trials),
                 context.targets().route(),
                 context.jobs().route());
     }

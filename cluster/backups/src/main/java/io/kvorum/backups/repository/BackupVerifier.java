@@ -12,16 +12,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Reads, decrypts and checks all data in the repositories of one backup, with only the token. Not thread-safe. */
+/** Checks the structure of the repositories of one backup, and reads and decrypts a part of their data, with only the token. Not thread-safe. */
 public final class BackupVerifier {
     /** @param damaged the volume repositories that must not get further backups, which would reuse their damaged data */
     public record Report(List<String> problems, List<String> damaged) {}
 
     private final BackupCatalogue catalogue;
+    private final DataPart part;
     private final Consumer<String> progress;
     private final Report report = new Report(new ArrayList<>(), new ArrayList<>());
 
-    public BackupVerifier(BackupCatalogue catalogue, Consumer<String> progress) {
+    public BackupVerifier(BackupCatalogue catalogue, DataPart part, Consumer<String> progress) {
+        this.part = part;
         this.catalogue = catalogue.withTokenOnly();
         this.progress = progress;
     }
@@ -33,7 +35,7 @@ public final class BackupVerifier {
             verify(copy.repository());
         }
         try {
-            if (backup.datastore()) {
+            if (backup.datastore() && part.number() == 1) {
                 var _ = SnapshotCatalogue.inspect(catalogue.extract(backup).resolve(ClusterRepository.SNAPSHOT));
             }
         } catch (ResticFailed | SnapshotDamaged e) {
@@ -49,7 +51,7 @@ public final class BackupVerifier {
 
     private void verify(ClusterRepository repository) throws IOException, InterruptedException {
         try {
-            repository.run(UnaryOperator.identity(), "check", "--read-data", "--no-lock");
+            repository.run(UnaryOperator.identity(), "check", part.option(), "--no-lock");
         } catch (ResticFailed e) {
             String server = repository.location().server();
             report.problems()
@@ -74,7 +76,7 @@ public final class BackupVerifier {
             Restic restic = catalogue.target().restic(location.get(), saved.repository(), saved.password());
             restic.withFiles(new UploadLog(restic.files())
                             .asOf(source.sequence(), saved.result().snapshot()))
-                    .command("check", "--read-data", "--no-lock")
+                    .command("check", part.option(), "--no-lock")
                     .checking(() -> progress.accept("verifying " + saved.claim()))
                     .run();
         } catch (ResticFailed e) {

@@ -1,5 +1,6 @@
 package io.kvorum.backups.storage;
 
+import io.kvorum.snapshot.s3.BucketVersioning;
 import io.kvorum.restic.DiskCalls;
 import io.kvorum.restic.DiskReserve;
 import io.kvorum.restic.RepositoryFiles;
@@ -76,6 +77,10 @@ final class BucketFiles implements RepositoryFiles, AutoCloseable {
     @Override
     public void delete(String name) throws IOException {
         objects.delete(name);
+    }
+
+    BucketVersioning deleteAndInspect(String name) throws IOException {
+        return objects.deleteAndInspect(name);
     }
 
     @Override

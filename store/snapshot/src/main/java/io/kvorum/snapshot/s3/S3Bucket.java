@@ -126,17 +126,9 @@ public final class S3Bucket implements AutoCloseable {
         Deadline deadline = Deadline.in(settings.timeout());
         return attempt("list " + location(), () -> {
             List<BucketSnapshot> found = new ArrayList<>();
-            String next = null;
-            do {
-                String from = next;
-                ListObjectsV2Response page = client.listObjectsV2(request -> request.bucket(bucket())
-                        .prefix(settings.place().prefix())
-                        .delimiter("/")
-                        .continuationToken(from)
-                        .overrideConfiguration(deadline::limit));
-                page.contents().forEach(each -> snapshot(each).ifPresent(found::add));
-                next = Boolean.TRUE.equals(page.isTruncated()) ? page.nextContinuationToken() : null;
-            } while (next != null && found.size() < MAX_LISTED);
+            requests(deadline).list(settings.place().prefix(), "/", page -> page.contents().stream()
+                    .limit(MAX_LISTED - found.size())
+                    .forEach(each -> snapshot(each).ifPresent(found::add)));
             found.sort(Comparator.comparing(BucketSnapshot::createdAt).thenComparing(BucketSnapshot::name));
             return found;
         });
@@ -186,8 +178,7 @@ public final class S3Bucket implements AutoCloseable {
             }
             Erasure.erase("snapshot %s in %s".formatted(name, location()), grounds, () -> {
                 for (String key : List.of(settings.place().prefix() + K3S_METADATA + name.text(), key(name))) {
-                    client.deleteObject(
-                            request -> request.bucket(bucket()).key(key).overrideConfiguration(deadline::limit));
+                    requests(deadline).delete(key);
                 }
             });
             return true;
@@ -272,6 +263,10 @@ public final class S3Bucket implements AutoCloseable {
     /** The requests of one operation. */
     private interface Work<T> {
         T run() throws IOException;
+    }
+
+    private S3Requests requests(Deadline deadline) {
+        return new S3Requests(client, bucket(), deadline::limit);
     }
 
     private String bucket() {

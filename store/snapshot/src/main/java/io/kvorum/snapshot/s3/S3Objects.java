@@ -1,5 +1,8 @@
 package io.kvorum.snapshot.s3;
 
+import java.io.ByteArrayInputStream;
+import java.util.Objects;
+import software.amazon.awssdk.services.s3.model.S3Object;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
@@ -31,11 +34,10 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
  * IOException} if a retry may help. Thread-safe.
  */
 public final class S3Objects implements AutoCloseable {
-    private static final int MAX_PAGES = 1000;
-
     private final S3Settings settings;
     private final SdkHttpClient http;
     private final S3Client client;
+    private final S3Requests requests;
 
     /** The content of an object. The receiver closes the stream. */
     public record Content(long length, InputStream stream) {}
@@ -45,16 +47,22 @@ public final class S3Objects implements AutoCloseable {
         this.settings = settings;
         this.http = new FilteredUploads(S3Clients.http(settings.connection()), uploads);
         this.client = S3Clients.client(settings, http);
+        this.requests = new S3Requests(client, bucket(), this::limit);
     }
 
     public OptionalLong size(String name) throws IOException {
         try {
-            return OptionalLong.of(attempt(() -> client.headObject(
-                            request -> request.bucket(bucket()).key(key(name)).overrideConfiguration(this::limit))
-                    .contentLength()));
+            Long size = attempt(() -> client.headObject(request -> request.bucket(bucket()).key(key(name)).overrideConfiguration(this::limit))).contentLength();
+            return size == null ? listedSize(name) : OptionalLong.of(size);
         } catch (NoSuchFileException _) {
             return OptionalLong.empty();
         }
+    }
+
+    private OptionalLong listedSize(String name) throws IOException {
+        List<S3Object> found = new ArrayList<>();
+        pages(key(name), null, page -> page.contents().stream().filter(object -> object.key().equals(key(name))).forEach(found::add));
+        return found.stream().mapToLong(S3Objects::sizeOf).findFirst();
     }
 
     /** @throws NoSuchFileException if the object does not exist, or ends before the offset */
@@ -63,7 +71,26 @@ public final class S3Objects implements AutoCloseable {
                 .key(key(name))
                 .range("bytes=" + offset + "-" + (offset + length - 1))
                 .overrideConfiguration(this::limit)));
-        return new Content(body.response().contentLength(), body);
+        try {
+            return part(body, offset, length);
+        } catch (IOException e) {
+            body.abort();
+            throw e;
+        }
+    }
+
+    /** A server may ignore the range, and a proxy may remove the length. */
+    private static Content part(ResponseInputStream<GetObjectResponse> body, long offset, long length) throws IOException {
+        long skipped = body.response().sdkHttpResponse().statusCode() == 206 || body.response().contentRange() != null ? 0 : offset;
+        body.skipNBytes(skipped);
+        Long sent = body.response().contentLength();
+        if (sent != null) {
+            return new Content(Math.min(length, sent - skipped), body);
+        }
+        try (body) {
+            byte[] bytes = body.readNBytes(Math.toIntExact(length));
+            return new Content(bytes.length, new ByteArrayInputStream(bytes));
+        }
     }
 
     /** @param delay extends the timeout by the time that the bandwidth limit takes */
@@ -77,46 +104,51 @@ public final class S3Objects implements AutoCloseable {
                 .send(Map.of(), _ -> {}));
     }
 
+    /** Also succeeds if the object does not exist. */
     public void delete(String name) throws IOException {
-        attempt(() -> client.deleteObject(
-                request -> request.bucket(bucket()).key(key(name)).overrideConfiguration(this::limit)));
+        attempt(() -> requests.delete(key(name)));
     }
 
-    /** Passes the last name and the size of each object below a directory. */
+    /** Passes the last name and the size of each object below a directory, without the empty objects that stand for directories. */
     public void list(String directory, ObjLongConsumer<String> objects) throws IOException {
-        pages(
-                directory,
-                null,
-                page -> page.contents().forEach(object -> objects.accept(lastName(object.key()), object.size())));
+        pages(prefix(directory), null, page -> page.contents().stream()
+                .filter(object -> !object.key().endsWith("/"))
+                .forEach(object -> objects.accept(lastName(object.key()), sizeOf(object))));
     }
 
     public List<String> directories(String directory) throws IOException {
         List<String> names = new ArrayList<>();
-        pages(
-                directory,
-                "/",
-                page -> page.commonPrefixes()
+        pages(prefix(directory), "/", page -> page.commonPrefixes()
                         .forEach(each -> names.add(lastName(each.prefix().replaceFirst("/$", "")))));
         return names;
     }
 
-    private void pages(String directory, @Nullable String delimiter, Consumer<ListObjectsV2Response> pages)
-            throws IOException {
-        String next = null;
-        for (int count = 0; count < MAX_PAGES; count++) {
-            String from = next;
-            ListObjectsV2Response page = attempt(() -> client.listObjectsV2(request -> request.bucket(bucket())
-                    .prefix(key(directory.isEmpty() ? "" : directory + "/"))
-                    .delimiter(delimiter)
-                    .continuationToken(from)
-                    .overrideConfiguration(this::limit)));
-            pages.accept(page);
-            if (!Boolean.TRUE.equals(page.isTruncated())) {
-                return;
-            }
-            next = page.nextContinuationToken();
+    /**
+     * Deletes an object, and finds out if the bucket keeps it. Removes the versions that the deletion has left, if that is allowed.
+     *
+     * @throws BucketFailure only if the deletion fails
+     */
+    public BucketVersioning deleteAndInspect(String name) throws IOException {
+        return attempt(() -> new VersioningProbe(requests, key(name)).run());
+    }
+
+    private void pages(String prefix, @Nullable String delimiter, Consumer<ListObjectsV2Response> pages) throws IOException {
+        try {
+            attempt(() -> {
+                requests.list(prefix, delimiter, pages);
+                return prefix;
+            });
+        } catch (NoSuchFileException e) { // A missing directory has an empty listing, so the bucket or the endpoint is wrong.
+            throw new BucketFailure(String.valueOf(e.getMessage()), e);
         }
-        throw new BucketFailure("the listing of %s is too long".formatted(key(directory)));
+    }
+
+    private String prefix(String directory) {
+        return key(directory.isEmpty() ? "" : directory + "/");
+    }
+
+    private static long sizeOf(S3Object object) {
+        return Objects.requireNonNullElse(object.size(), 0L);
     }
 
     private <T> T attempt(Request<T> request) throws IOException {
@@ -126,7 +158,7 @@ public final class S3Objects implements AutoCloseable {
             String message = "bucket %s at %s: %s"
                     .formatted(bucket(), settings.connection().route(), e.getMessage());
             int status = e instanceof AwsServiceException rejection ? rejection.statusCode() : 0;
-            if (e instanceof NoSuchKeyException || status == 416) {
+            if (S3Requests.isMissing(e) || status == 416) {
                 throw new NoSuchFileException(message);
             }
             if (Set.of(401, 403, 404, 507).contains(status)) {

@@ -34,6 +34,7 @@ public record Facts(
         SortedMap<String, Fact<List<String>>> certificateNames,
         Fact<WebhookFacts> webhooks,
         Fact<PlacementFacts> placement,
+        Fact<List<TargetTrial>> targets,
         Fact<Map<String, NodeContents>> lostNodes,
         boolean isSqliteDamaged) {
     public Facts {

@@ -11,5 +11,8 @@ public final class DoctorPaths {
     /** Responds with {@code HostFacts}. */
     public static final String HOST = "/v1-k3s/doctor/host";
 
+    /** Tries the targets of snapshots and backups on a POST, and responds with a {@code TargetTrial} for each. */
+    public static final String TARGETS = "/v1-k3s/doctor/targets";
+
     private DoctorPaths() {}
 }

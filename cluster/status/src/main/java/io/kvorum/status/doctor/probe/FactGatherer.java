@@ -1,5 +1,6 @@
 package io.kvorum.status.doctor.probe;
 
+import io.kvorum.status.doctor.facts.TargetTrial;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.Pem;
@@ -40,6 +41,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class FactGatherer {
     private static final Duration LIMIT = Duration.ofSeconds(15);
     private static final Duration WEBHOOK_LIMIT = Duration.ofSeconds(60);
+    private static final Duration TARGET_LIMIT = Duration.ofSeconds(45);
     private static final int MAX_AGENTS = 200;
     private static final int MAX_LOST_NODES = 10;
     private static final String SERVERS_ONLY = "available only on a server";
@@ -93,6 +95,9 @@ public final class FactGatherer {
         Fact<BoundedCall<PlacementFacts>> placement = server == null
                 ? Fact.unknown(SERVERS_ONLY)
                 : nodeList.map(list -> BoundedCall.start(LIMIT, () -> placement(list.server())));
+        Fact<BoundedCall<List<TargetTrial>>> targets = server == null
+                ? Fact.unknown(SERVERS_ONLY)
+                : nodeList.map(list -> BoundedCall.start(TARGET_LIMIT, () -> List.of(supervisor.post(list.server(), DoctorPaths.TARGETS, "{}").read(TargetTrial[].class))));
         List<Supplier<Peer>> peers = startPeers(topology);
         SortedMap<String, Fact<HostFacts>> hosts = new TreeMap<>(Map.of(local.name(), Fact.of(host)));
         SortedMap<String, Fact<ServerProfile>> profiles = new TreeMap<>();
@@ -130,6 +135,7 @@ public final class FactGatherer {
                 names,
                 Fact.await(webhooks).flatMap(Function.identity()),
                 placement.flatMap(Fact::await),
+targets.flatMap(Fact::await),
                 nodeList.flatMap(list -> lostNodes(list, measured)),
                 isSqliteDamaged(status));
     }
