@@ -50,7 +50,7 @@ final class BackupHealth {
                 : context.settings()
                         .schedule(context.server().caHash())
                         .flatMap(times -> times.longestInterval(context.server().now()))
- .map(longest -> context.settings().isNightly() ? NIGHTLY_INTERVAL : longest);
+                        .map(longest -> context.settings().isNightly() ? NIGHTLY_INTERVAL : longest);
     }
 
     BackupStatus.Report report() throws IOException {

@@ -1,21 +1,21 @@
 package io.kvorum.backups;
 
-import java.time.Duration;
-import io.kvorum.backups.repository.DataPart;
-import io.kvorum.backups.state.BackupRecords;
-import io.kvorum.membership.SharedRecord;
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.BackupRetention;
 import io.kvorum.backups.repository.BackupVerifier;
+import io.kvorum.backups.repository.DataPart;
 import io.kvorum.backups.repository.SavedVolume;
+import io.kvorum.backups.state.BackupRecords;
 import io.kvorum.backups.state.TargetState;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.backups.storage.Location;
+import io.kvorum.membership.SharedRecord;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.snapshot.schedule.SaveSchedule;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,7 +176,8 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
         if (!target.isS3()) {
             return verify("");
         }
-        SharedRecord<PassedTests> passed = BackupRecords.of(context.server().store(), "tests", target, PassedTests.class, new PassedTests(0));
+        SharedRecord<PassedTests> passed =
+                BackupRecords.of(context.server().store(), "tests", target, PassedTests.class, new PassedTests(0));
         Outcome result = verify("", DataPart.after(passed.read().count(), interval));
         if (result.problems().isEmpty()) {
             passed.update(tests -> new PassedTests(tests.count() + 1));

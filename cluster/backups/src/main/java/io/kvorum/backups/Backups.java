@@ -1,6 +1,5 @@
 package io.kvorum.backups;
 
-import io.kvorum.status.doctor.probe.DoctorPaths;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.SiteInventory;
@@ -17,6 +16,7 @@ import io.kvorum.snapshots.Snapshots;
 import io.kvorum.status.ClusterStatus;
 import io.kvorum.status.StatusJson;
 import io.kvorum.status.StatusSource;
+import io.kvorum.status.doctor.probe.DoctorPaths;
 import io.kvorum.supervisor.Route;
 import io.kvorum.supervisor.ServerComponent;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -134,7 +134,7 @@ public final class Backups implements ServerComponent {
     public List<Route> routes() {
         return List.of(
                 Route.of(PATH, List.of("POST"), Route.Access.SERVERS_AND_ADMINISTRATORS, endpoint),
-Route.of(DoctorPaths.TARGETS, List.of("POST"), Route.Access.SERVERS_AND_ADMINISTRATORS, trials),
+                Route.of(DoctorPaths.TARGETS, List.of("POST"), Route.Access.SERVERS_AND_ADMINISTRATORS, trials),
                 context.targets().route(),
                 context.jobs().route());
     }

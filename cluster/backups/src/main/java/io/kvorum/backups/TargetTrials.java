@@ -1,6 +1,5 @@
 package io.kvorum.backups;
 
-import java.util.function.UnaryOperator;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.backups.storage.Location;
 import io.kvorum.backups.storage.OpenTarget;
@@ -25,6 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Tries all targets of snapshots and backups at once, for {@code k3s doctor}. A drill writes to none. Thread-safe. */
 record TargetTrials(BackupContext context, Path scratch) implements Endpoint {
@@ -51,7 +51,8 @@ record TargetTrials(BackupContext context, Path scratch) implements Endpoint {
 
     private Supplier<TargetTrial> inBucket(String subject, Function<S3Options, S3Settings> settings) {
         return start(subject, trial -> {
-            S3Options options = Snapshots.resolve(context.server().snapshots().s3(), context.server().api());
+            S3Options options = Snapshots.resolve(
+                    context.server().snapshots().s3(), context.server().api());
             Directories.createPrivate(scratch);
             return describe(subject, trial.inBucket(settings.apply(options), scratch));
         });
@@ -82,18 +83,25 @@ record TargetTrials(BackupContext context, Path scratch) implements Endpoint {
     }
 
     static TargetTrial describe(String subject, BucketVersioning versioning) {
-        String place = versioning.lock().isEmpty() ? subject : "%s, which has %s,".formatted(subject, versioning.lock());
+        String place =
+                versioning.lock().isEmpty() ? subject : "%s, which has %s,".formatted(subject, versioning.lock());
         UnaryOperator<String> kept = time ->
                 "Deleted files stay in %s %s. Until they are removed, the retention frees no space, and after a token rotation the old token still opens the earlier version of its key."
                         .formatted(place, time);
         return switch (versioning.deleted()) {
             case REMOVED -> new TargetTrial(subject, "", "", List.of());
             case PROBABLY_REMOVED ->
-                noting(subject, "The provider of %s does not reveal its versioning; a deletion showed no sign of it.".formatted(subject));
-            case EXPIRED_LATER -> noting(subject, kept.apply("for at least %d days".formatted(versioning.expiryDays())));
+                noting(
+                        subject,
+                        "The provider of %s does not reveal its versioning; a deletion showed no sign of it."
+                                .formatted(subject));
+            case EXPIRED_LATER ->
+                noting(subject, kept.apply("for at least %d days".formatted(versioning.expiryDays())));
             case KEPT_FOR_UNKNOWN_TIME ->
-                noting(subject, kept.apply("as noncurrent versions")
-                        + " Its lifecycle rules are not readable; check that one expires noncurrent versions.");
+                noting(
+                        subject,
+                        kept.apply("as noncurrent versions")
+                                + " Its lifecycle rules are not readable; check that one expires noncurrent versions.");
             case KEPT_FOREVER -> new TargetTrial(subject, "", kept.apply("forever"), List.of());
         };
     }

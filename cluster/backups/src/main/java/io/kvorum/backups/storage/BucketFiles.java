@@ -1,9 +1,9 @@
 package io.kvorum.backups.storage;
 
-import io.kvorum.snapshot.s3.BucketVersioning;
 import io.kvorum.restic.DiskCalls;
 import io.kvorum.restic.DiskReserve;
 import io.kvorum.restic.RepositoryFiles;
+import io.kvorum.snapshot.s3.BucketVersioning;
 import io.kvorum.snapshot.s3.S3Objects;
 import io.kvorum.snapshot.s3.S3Settings;
 import java.io.IOException;

@@ -48,7 +48,8 @@ public final class StorageTrial {
             step = "reading" + where;
             // restic reads parts of its files.
             files.read(name, new RepositoryFiles.Span(4, 8), (length, read) -> {
-                if (!Arrays.equals(read.readNBytes((int) Math.min(length, content.length)), Arrays.copyOfRange(content, 4, 12))) {
+                if (!Arrays.equals(
+                        read.readNBytes((int) Math.min(length, content.length)), Arrays.copyOfRange(content, 4, 12))) {
                     throw new BackupFailed("the content differs from what was written");
                 }
             });

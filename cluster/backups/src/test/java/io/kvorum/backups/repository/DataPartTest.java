@@ -9,7 +9,9 @@ import org.junit.jupiter.api.Test;
 class DataPartTest {
     @Test
     void weeklyTestsReadEachEighthInTurn() {
-        assertThat(LongStream.range(6, 15).mapToObj(tests -> DataPart.after(tests, Duration.ofDays(7)).option()))
+        assertThat(LongStream.range(6, 15)
+                        .mapToObj(tests ->
+                                DataPart.after(tests, Duration.ofDays(7)).option()))
                 .map(option -> option.replace("--read-data-subset=", ""))
                 .containsExactly("7/8", "8/8", "1/8", "2/8", "3/8", "4/8", "5/8", "6/8", "7/8");
     }
@@ -19,7 +21,9 @@ class DataPartTest {
         for (long hours = 4; hours < 31 * 24; hours++) {
             double tests = Math.ceil(31.0 * 24 / (double) hours);
 
-            assertThat(tests / DataPart.after(0, Duration.ofHours(hours)).count()).as("every %d h", hours).isLessThanOrEqualTo(1);
+            assertThat(tests / DataPart.after(0, Duration.ofHours(hours)).count())
+                    .as("every %d h", hours)
+                    .isLessThanOrEqualTo(1);
         }
     }
 

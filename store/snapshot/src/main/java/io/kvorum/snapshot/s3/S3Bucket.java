@@ -27,7 +27,6 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
-import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
@@ -126,9 +125,13 @@ public final class S3Bucket implements AutoCloseable {
         Deadline deadline = Deadline.in(settings.timeout());
         return attempt("list " + location(), () -> {
             List<BucketSnapshot> found = new ArrayList<>();
-            requests(deadline).list(settings.place().prefix(), "/", page -> page.contents().stream()
-                    .limit(MAX_LISTED - found.size())
-                    .forEach(each -> snapshot(each).ifPresent(found::add)));
+            requests(deadline)
+                    .list(
+                            settings.place().prefix(),
+                            "/",
+                            page -> page.contents().stream()
+                                    .limit(MAX_LISTED - found.size())
+                                    .forEach(each -> snapshot(each).ifPresent(found::add)));
             found.sort(Comparator.comparing(BucketSnapshot::createdAt).thenComparing(BucketSnapshot::name));
             return found;
         });

@@ -1,8 +1,6 @@
 package io.kvorum.snapshot.s3;
 
 import java.io.ByteArrayInputStream;
-import java.util.Objects;
-import software.amazon.awssdk.services.s3.model.S3Object;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
@@ -11,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -27,7 +26,7 @@ import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
-import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
  * Plain objects below the folder of a bucket. Methods throw {@link BucketFailure} if the server rejects a request, and {@link
@@ -52,7 +51,9 @@ public final class S3Objects implements AutoCloseable {
 
     public OptionalLong size(String name) throws IOException {
         try {
-            Long size = attempt(() -> client.headObject(request -> request.bucket(bucket()).key(key(name)).overrideConfiguration(this::limit))).contentLength();
+            Long size = attempt(() -> client.headObject(
+                            request -> request.bucket(bucket()).key(key(name)).overrideConfiguration(this::limit)))
+                    .contentLength();
             return size == null ? listedSize(name) : OptionalLong.of(size);
         } catch (NoSuchFileException _) {
             return OptionalLong.empty();
@@ -61,7 +62,12 @@ public final class S3Objects implements AutoCloseable {
 
     private OptionalLong listedSize(String name) throws IOException {
         List<S3Object> found = new ArrayList<>();
-        pages(key(name), null, page -> page.contents().stream().filter(object -> object.key().equals(key(name))).forEach(found::add));
+        pages(
+                key(name),
+                null,
+                page -> page.contents().stream()
+                        .filter(object -> object.key().equals(key(name)))
+                        .forEach(found::add));
         return found.stream().mapToLong(S3Objects::sizeOf).findFirst();
     }
 
@@ -80,8 +86,12 @@ public final class S3Objects implements AutoCloseable {
     }
 
     /** A server may ignore the range, and a proxy may remove the length. */
-    private static Content part(ResponseInputStream<GetObjectResponse> body, long offset, long length) throws IOException {
-        long skipped = body.response().sdkHttpResponse().statusCode() == 206 || body.response().contentRange() != null ? 0 : offset;
+    private static Content part(ResponseInputStream<GetObjectResponse> body, long offset, long length)
+            throws IOException {
+        long skipped = body.response().sdkHttpResponse().statusCode() == 206
+                        || body.response().contentRange() != null
+                ? 0
+                : offset;
         body.skipNBytes(skipped);
         Long sent = body.response().contentLength();
         if (sent != null) {
@@ -111,14 +121,20 @@ public final class S3Objects implements AutoCloseable {
 
     /** Passes the last name and the size of each object below a directory, without the empty objects that stand for directories. */
     public void list(String directory, ObjLongConsumer<String> objects) throws IOException {
-        pages(prefix(directory), null, page -> page.contents().stream()
-                .filter(object -> !object.key().endsWith("/"))
-                .forEach(object -> objects.accept(lastName(object.key()), sizeOf(object))));
+        pages(
+                prefix(directory),
+                null,
+                page -> page.contents().stream()
+                        .filter(object -> !object.key().endsWith("/"))
+                        .forEach(object -> objects.accept(lastName(object.key()), sizeOf(object))));
     }
 
     public List<String> directories(String directory) throws IOException {
         List<String> names = new ArrayList<>();
-        pages(prefix(directory), "/", page -> page.commonPrefixes()
+        pages(
+                prefix(directory),
+                "/",
+                page -> page.commonPrefixes()
                         .forEach(each -> names.add(lastName(each.prefix().replaceFirst("/$", "")))));
         return names;
     }
@@ -132,13 +148,16 @@ public final class S3Objects implements AutoCloseable {
         return attempt(() -> new VersioningProbe(requests, key(name)).run());
     }
 
-    private void pages(String prefix, @Nullable String delimiter, Consumer<ListObjectsV2Response> pages) throws IOException {
+    private void pages(String prefix, @Nullable String delimiter, Consumer<ListObjectsV2Response> pages)
+            throws IOException {
         try {
             attempt(() -> {
                 requests.list(prefix, delimiter, pages);
                 return prefix;
             });
-        } catch (NoSuchFileException e) { // A missing directory has an empty listing, so the bucket or the endpoint is wrong.
+        } catch (
+                NoSuchFileException
+                        e) { // A missing directory has an empty listing, so the bucket or the endpoint is wrong.
             throw new BucketFailure(String.valueOf(e.getMessage()), e);
         }
     }

@@ -26,7 +26,8 @@ record S3Requests(S3Client client, String bucket, Consumer<AwsRequestOverrideCon
     }
 
     static String code(AwsServiceException rejection) {
-        return rejection.awsErrorDetails() == null || rejection.awsErrorDetails().errorCode() == null
+        return rejection.awsErrorDetails() == null
+                        || rejection.awsErrorDetails().errorCode() == null
                 ? ""
                 : rejection.awsErrorDetails().errorCode();
     }
@@ -38,8 +39,10 @@ record S3Requests(S3Client client, String bucket, Consumer<AwsRequestOverrideCon
      */
     Optional<String> delete(String key) {
         try {
-            var response = client.deleteObject(request -> request.bucket(bucket).key(key).overrideConfiguration(limit));
-            return Optional.of(Objects.requireNonNullElse(response.versionId(), "null")).filter(_ -> Boolean.TRUE.equals(response.deleteMarker()));
+            var response = client.deleteObject(
+                    request -> request.bucket(bucket).key(key).overrideConfiguration(limit));
+            return Optional.of(Objects.requireNonNullElse(response.versionId(), "null"))
+                    .filter(_ -> Boolean.TRUE.equals(response.deleteMarker()));
         } catch (SdkException e) {
             if (!isMissing(e)) {
                 throw e;
@@ -65,7 +68,8 @@ record S3Requests(S3Client client, String bucket, Consumer<AwsRequestOverrideCon
             next = page.nextContinuationToken();
             if (next == null || next.isEmpty() || next.equals(from)) {
                 throw new BucketFailure(
-                        "the listing of %s is incomplete, because the server does not support ListObjectsV2".formatted(prefix));
+                        "the listing of %s is incomplete, because the server does not support ListObjectsV2"
+                                .formatted(prefix));
             }
         }
         throw new BucketFailure("the listing of %s is too long".formatted(prefix));

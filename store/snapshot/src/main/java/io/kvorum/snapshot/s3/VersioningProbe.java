@@ -26,7 +26,8 @@ import software.amazon.awssdk.services.s3.model.ObjectLockEnabled;
 record VersioningProbe(S3Requests requests, String key) {
     BucketVersioning run() {
         Optional<String> version = optional(() -> requests.client()
-                .headObject(request -> request.bucket(requests.bucket()).key(key).overrideConfiguration(requests.limit()))
+                .headObject(
+                        request -> request.bucket(requests.bucket()).key(key).overrideConfiguration(requests.limit()))
                 .versionId());
         Optional<String> marker = requests.delete(key);
         if (marker.isPresent()) {
@@ -34,15 +35,20 @@ record VersioningProbe(S3Requests requests, String key) {
             version.filter(this::deleteVersion).flatMap(_ -> marker).ifPresent(this::deleteVersion);
         }
         Optional<Boolean> isEnabled = optional(() -> requests.client()
-                .getBucketVersioning(request -> request.bucket(requests.bucket()).overrideConfiguration(requests.limit()))
-                .status() == BucketVersioningStatus.ENABLED);
+                        .getBucketVersioning(
+                                request -> request.bucket(requests.bucket()).overrideConfiguration(requests.limit()))
+                        .status()
+                == BucketVersioningStatus.ENABLED);
         String lock = optional(() -> requests.client()
-                        .getObjectLockConfiguration(request -> request.bucket(requests.bucket()).overrideConfiguration(requests.limit()))
+                        .getObjectLockConfiguration(
+                                request -> request.bucket(requests.bucket()).overrideConfiguration(requests.limit()))
                         .objectLockConfiguration())
                 .map(VersioningProbe::describe)
                 .orElse("");
         // With suspended versioning, the marker has the ID "null" and replaces the object.
-        if (isEnabled.orElse(false) || !lock.isEmpty() || marker.filter(id -> !id.equals("null")).isPresent()) {
+        if (isEnabled.orElse(false)
+                || !lock.isEmpty()
+                || marker.filter(id -> !id.equals("null")).isPresent()) {
             return ofVersionedBucket(lock);
         }
         return new BucketVersioning(isEnabled.isPresent() ? Deleted.REMOVED : Deleted.PROBABLY_REMOVED, 0, lock);
@@ -50,20 +56,25 @@ record VersioningProbe(S3Requests requests, String key) {
 
     private boolean deleteVersion(String id) {
         return optional(() -> requests.client()
-                        .deleteObject(request -> request.bucket(requests.bucket()).key(key).versionId(id).overrideConfiguration(requests.limit())))
+                        .deleteObject(request -> request.bucket(requests.bucket())
+                                .key(key)
+                                .versionId(id)
+                                .overrideConfiguration(requests.limit())))
                 .isPresent();
     }
 
     private BucketVersioning ofVersionedBucket(String lock) {
         try {
             List<LifecycleRule> rules = requests.client()
-                    .getBucketLifecycleConfiguration(request -> request.bucket(requests.bucket()).overrideConfiguration(requests.limit()))
+                    .getBucketLifecycleConfiguration(
+                            request -> request.bucket(requests.bucket()).overrideConfiguration(requests.limit()))
                     .rules();
             OptionalInt days = rules.stream()
                     .filter(this::expiresAllVersions)
                     .mapToInt(rule -> rule.noncurrentVersionExpiration().noncurrentDays())
                     .min();
-            return new BucketVersioning(days.isPresent() ? Deleted.EXPIRED_LATER : Deleted.KEPT_FOREVER, days.orElse(0), lock);
+            return new BucketVersioning(
+                    days.isPresent() ? Deleted.EXPIRED_LATER : Deleted.KEPT_FOREVER, days.orElse(0), lock);
         } catch (SdkException e) {
             boolean hasNoRules = e instanceof AwsServiceException rejection
                     && S3Requests.code(rejection).equals("NoSuchLifecycleConfiguration");
@@ -75,17 +86,24 @@ record VersioningProbe(S3Requests requests, String key) {
     @SuppressWarnings("deprecation") // Rules of older tools have their prefix outside the filter.
     private boolean expiresAllVersions(LifecycleRule rule) {
         NoncurrentVersionExpiration expiry = rule.noncurrentVersionExpiration();
-        LifecycleRuleFilter filter = Objects.requireNonNullElse(rule.filter(), LifecycleRuleFilter.builder().build());
-        LifecycleRuleAndOperator all = Objects.requireNonNullElse(filter.and(), LifecycleRuleAndOperator.builder().build());
+        LifecycleRuleFilter filter = Objects.requireNonNullElse(
+                rule.filter(), LifecycleRuleFilter.builder().build());
+        LifecycleRuleAndOperator all = Objects.requireNonNullElse(
+                filter.and(), LifecycleRuleAndOperator.builder().build());
         return rule.status() == ExpirationStatus.ENABLED
                 && expiry != null
                 && expiry.noncurrentDays() != null
                 && Objects.requireNonNullElse(expiry.newerNoncurrentVersions(), 0) == 0
                 && filter.tag() == null
                 && all.tags().isEmpty()
-                && Stream.of(filter.objectSizeGreaterThan(), filter.objectSizeLessThan(), all.objectSizeGreaterThan(), all.objectSizeLessThan())
+                && Stream.of(
+                                filter.objectSizeGreaterThan(),
+                                filter.objectSizeLessThan(),
+                                all.objectSizeGreaterThan(),
+                                all.objectSizeLessThan())
                         .allMatch(size -> size == null || size == 0)
-                && Stream.of(rule.prefix(), filter.prefix(), all.prefix()).allMatch(prefix -> prefix == null || key.startsWith(prefix));
+                && Stream.of(rule.prefix(), filter.prefix(), all.prefix())
+                        .allMatch(prefix -> prefix == null || key.startsWith(prefix));
     }
 
     private static String describe(ObjectLockConfiguration lock) {

@@ -49,7 +49,13 @@ class ProviderDifferencesTest {
         server.start();
         settings = new S3Settings(
                 new S3Settings.Place("bucket", "us-east-1", "shop"),
-                new S3Settings.Connection("127.0.0.1:" + server.getAddress().getPort(), S3Settings.Lookup.PATH, true, false, "", ProxyRules.NONE),
+                new S3Settings.Connection(
+                        "127.0.0.1:" + server.getAddress().getPort(),
+                        S3Settings.Lookup.PATH,
+                        true,
+                        false,
+                        "",
+                        ProxyRules.NONE),
                 Optional.of(new S3Settings.Credentials("key", "secret", "")),
                 Duration.ofSeconds(30));
         objects = new S3Objects(settings, UnaryOperator.identity());
@@ -67,7 +73,8 @@ class ProviderDifferencesTest {
         respond("DELETE shop/snapshot-1", 204, "");
 
         try (var bucket = new S3Bucket(settings)) {
-            assertThat(bucket.delete(new SnapshotName("snapshot-1"), new Grounds.Command("test"))).isTrue();
+            assertThat(bucket.delete(new SnapshotName("snapshot-1"), new Grounds.Command("test")))
+                    .isTrue();
         }
 
         assertThat(requests).endsWith("DELETE shop/.metadata/snapshot-1", "DELETE shop/snapshot-1");
@@ -104,7 +111,10 @@ class ProviderDifferencesTest {
     @Test
     void aListingSuppliesAMissingSizeAndOmitsDirectoryMarkers() throws IOException {
         respond("HEAD shop/d/a", 200, "");
-        respond("GET list-type", 200, "<ListBucketResult><Contents><Key>shop/d/</Key></Contents><Contents><Key>shop/d/a</Key><Size>7</Size></Contents></ListBucketResult>");
+        respond(
+                "GET list-type",
+                200,
+                "<ListBucketResult><Contents><Key>shop/d/</Key></Contents><Contents><Key>shop/d/a</Key><Size>7</Size></Contents></ListBucketResult>");
         List<String> names = new ArrayList<>();
 
         objects.list("d", (name, _) -> names.add(name));
@@ -131,7 +141,8 @@ class ProviderDifferencesTest {
         "Enabled, <Filter><Tag><Key>a</Key><Value>b</Value></Tag></Filter>, '', KEPT_FOREVER",
         "Enabled, <Filter/>, <NewerNoncurrentVersions>1</NewerNoncurrentVersions>, KEPT_FOREVER"
     })
-    void onlyARuleThatCoversAllVersionsInTheFolderIsAnExpiry(String status, String filter, String retained, Deleted expected) throws IOException {
+    void onlyARuleThatCoversAllVersionsInTheFolderIsAnExpiry(
+            String status, String filter, String retained, Deleted expected) throws IOException {
         respond("GET versioning", 200, ENABLED);
         respond("GET lifecycle", 200, """
                 <LifecycleConfiguration><Rule><Status>%s</Status>%s
@@ -148,16 +159,19 @@ class ProviderDifferencesTest {
                 <ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>
                 <Rule><DefaultRetention><Days>90</Days></DefaultRetention></Rule></ObjectLockConfiguration>""");
 
-        assertThat(objects.deleteAndInspect("a")).isEqualTo(new BucketVersioning(Deleted.KEPT_FOREVER, 0, "object lock for 90 days"));
+        assertThat(objects.deleteAndInspect("a"))
+                .isEqualTo(new BucketVersioning(Deleted.KEPT_FOREVER, 0, "object lock for 90 days"));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {403, 405, 501})
     void aDeleteMarkerRevealsVersioningIfTheSettingsAreNotReadable(int status) throws IOException {
-        List.of("versioning", "lifecycle", "object-lock").forEach(call -> respond("GET " + call, status, error("Denied")));
+        List.of("versioning", "lifecycle", "object-lock")
+                .forEach(call -> respond("GET " + call, status, error("Denied")));
         assertThat(objects.deleteAndInspect("a").deleted()).isEqualTo(Deleted.PROBABLY_REMOVED);
 
-        responses.put("DELETE shop/a", new Response(204, "", Map.of("x-amz-delete-marker", "true", "x-amz-version-id", "2")));
+        responses.put(
+                "DELETE shop/a", new Response(204, "", Map.of("x-amz-delete-marker", "true", "x-amz-version-id", "2")));
 
         assertThat(objects.deleteAndInspect("a").deleted()).isEqualTo(Deleted.KEPT_FOR_UNKNOWN_TIME);
     }
@@ -172,7 +186,9 @@ class ProviderDifferencesTest {
 
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
-            String subject = Objects.requireNonNullElse(exchange.getRequestURI().getQuery(), exchange.getRequestURI().getPath().replace("/bucket/", ""));
+            String subject = Objects.requireNonNullElse(
+                    exchange.getRequestURI().getQuery(),
+                    exchange.getRequestURI().getPath().replace("/bucket/", ""));
             String request = exchange.getRequestMethod() + " " + subject.replaceFirst("[=&].*", "");
             requests.add(request);
             Response response = responses.getOrDefault(request, new Response(404, error("NoSuchKey"), Map.of()));

@@ -78,7 +78,8 @@ class BackupTest {
         assertThat(site.run("kubectl get --raw /metrics"))
                 .containsPattern("kvorum_backup_volume_last_success_timestamp_seconds.*till-data.* [1-9]");
         assertThat(site.run("k3s backup verify")).contains("is intact");
-        assertThat(site.attempt("h1", "k3s doctor").out()).contains("a file was written, read, listed and deleted in each target");
+        assertThat(site.attempt("h1", "k3s doctor").out())
+                .contains("a file was written, read, listed and deleted in each target");
     }
 
     @Test

@@ -36,6 +36,7 @@ final class TargetCheck {
             }
         }
         return result.build("a file was written, read, listed and deleted in each target")
-                .withNotes(trials.stream().flatMap(trial -> trial.notes().stream()).toList());
+                .withNotes(
+                        trials.stream().flatMap(trial -> trial.notes().stream()).toList());
     }
 }

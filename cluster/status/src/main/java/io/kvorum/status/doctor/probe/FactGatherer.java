@@ -1,6 +1,5 @@
 package io.kvorum.status.doctor.probe;
 
-import io.kvorum.status.doctor.facts.TargetTrial;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.Pem;
@@ -14,6 +13,7 @@ import io.kvorum.status.doctor.facts.Peer;
 import io.kvorum.status.doctor.facts.PlacementFacts;
 import io.kvorum.status.doctor.facts.ServerProfile;
 import io.kvorum.status.doctor.facts.ServerReport;
+import io.kvorum.status.doctor.facts.TargetTrial;
 import io.kvorum.status.doctor.facts.WebhookFacts;
 import java.io.IOException;
 import java.net.URI;
@@ -97,7 +97,11 @@ public final class FactGatherer {
                 : nodeList.map(list -> BoundedCall.start(LIMIT, () -> placement(list.server())));
         Fact<BoundedCall<List<TargetTrial>>> targets = server == null
                 ? Fact.unknown(SERVERS_ONLY)
-                : nodeList.map(list -> BoundedCall.start(TARGET_LIMIT, () -> List.of(supervisor.post(list.server(), DoctorPaths.TARGETS, "{}").read(TargetTrial[].class))));
+                : nodeList.map(list -> BoundedCall.start(
+                        TARGET_LIMIT,
+                        () -> List.of(supervisor
+                                .post(list.server(), DoctorPaths.TARGETS, "{}")
+                                .read(TargetTrial[].class))));
         List<Supplier<Peer>> peers = startPeers(topology);
         SortedMap<String, Fact<HostFacts>> hosts = new TreeMap<>(Map.of(local.name(), Fact.of(host)));
         SortedMap<String, Fact<ServerProfile>> profiles = new TreeMap<>();
@@ -135,7 +139,7 @@ public final class FactGatherer {
                 names,
                 Fact.await(webhooks).flatMap(Function.identity()),
                 placement.flatMap(Fact::await),
-targets.flatMap(Fact::await),
+                targets.flatMap(Fact::await),
                 nodeList.flatMap(list -> lostNodes(list, measured)),
                 isSqliteDamaged(status));
     }

@@ -164,7 +164,7 @@ class LostHostTest {
                 exceptForC(List.of()),
                 Fact.of(new WebhookFacts(List.of(), List.of())),
                 Fact.of(new PlacementFacts(Json.parse("{\"metadata\": {}}"), List.of(), false, List.of())),
-Fact.of(List.of()),
+                Fact.of(List.of()),
                 Fact.of(Map.of("c", contents())),
                 isSqliteDamaged);
         return Checks.judge(facts, List.of());

@@ -14,7 +14,9 @@ class TargetCheckTest {
                 new TargetTrial("a", "deleting failed", "", List.of()),
                 new TargetTrial("b", "", "Deleted files stay.", List.of()));
 
-        assertThat(result.findings()).map(Finding::severity).containsExactly(Finding.Severity.ERROR, Finding.Severity.WARNING);
+        assertThat(result.findings())
+                .map(Finding::severity)
+                .containsExactly(Finding.Severity.ERROR, Finding.Severity.WARNING);
     }
 
     @Test
