@@ -6,8 +6,10 @@ import io.kvorum.backups.storage.Location;
 import io.kvorum.backups.storage.OpenTarget;
 import io.kvorum.model.task.Threads;
 import io.kvorum.restic.Restic;
+import io.kvorum.restic.ResticCommand;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -48,6 +50,35 @@ final class ChunkerParameters {
             }
         }
         context.setup().prepare(restic);
+    }
+
+    /**
+     * Returns true if a copy would store the volume's large files a second time, because the destination has other parameters and has only
+     * had backups directly from the node.
+     */
+    static boolean wouldDuplicate(Restic source, Restic destination) throws IOException, InterruptedException {
+        return destination.files().size("config").isPresent()
+                && !destination.files().list("snapshots").isEmpty()
+                && linesWith(
+                                "\"original\"",
+                                destination.command("snapshots", "--latest=1", "--group-by=paths", "--no-lock"))
+                        .isEmpty()
+                && !polynomial(source).equals(polynomial(destination));
+    }
+
+    private static List<String> polynomial(Restic restic) throws IOException, InterruptedException {
+        return linesWith("chunker_polynomial", restic.command("cat", "config", "--no-lock"));
+    }
+
+    private static List<String> linesWith(String text, ResticCommand command) throws IOException, InterruptedException {
+        List<String> found = new ArrayList<>();
+        command.onLine(line -> {
+                    if (found.isEmpty() && line.contains(text)) {
+                        found.add(line);
+                    }
+                })
+                .run();
+        return found;
     }
 
     private boolean createLike(BackupTarget other, Restic restic, SavedVolume volume)

@@ -115,7 +115,7 @@ final class VolumeTransfers {
         return round.copies().find(target, entry.name());
     }
 
-    /** Enters no result if restic cannot read the offered copy, so that damage in one target does not fail the others. */
+    /** Enters no result, so that the node saves the volume again, if restic cannot read the offered copy or it could fill the disk. */
     private void copy(SavedVolume entry, SharedCopies.Offer offer, Runnable check) throws InterruptedException {
         SavedVolume saved = offer.saved();
         try {
@@ -125,8 +125,11 @@ final class VolumeTransfers {
                 return;
             }
             check.run();
-            progress.accept("copying %s from %s to %s".formatted(entry.claim(), offer.target(), target));
             Restic restic = catalogue.target().restic(location, entry.repository(), entry.password());
+            if (isTight(location) && ChunkerParameters.wouldDuplicate(offer.restic(), restic)) {
+                return;
+            }
+            progress.accept("copying %s from %s to %s".formatted(entry.claim(), offer.target(), target));
             context.setup().prepareLike(restic, offer.restic());
             SnapshotCopy.run(
                             offer.restic(),
@@ -141,6 +144,16 @@ final class VolumeTransfers {
         } catch (IOException | EnvironmentFailed e) {
             enter(offer.target().equals(target) ? saved : entry.failed(BackupFailed.describe(e)));
         }
+    }
+
+    /** Returns true for a disk without ample space for all volumes of its last backup once more. */
+    private boolean isTight(Location location) {
+        long bytes = draft.earlier().stream()
+                .limit(1)
+                .flatMap(backup -> backup.volumes().stream())
+                .mapToLong(volume -> volume.result().bytes())
+                .sum();
+        return !target.isS3() && location.freeBytes() / 2 < bytes;
     }
 
     private void saveFromNodes(List<SavedVolume> entries) throws InterruptedException {

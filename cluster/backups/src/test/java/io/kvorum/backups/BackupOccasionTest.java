@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.SavedVolume;
-import io.kvorum.restic.job.VolumeResult;
 import io.kvorum.snapshot.schedule.CronTimes;
 import io.kvorum.snapshot.schedule.SaveSchedule;
 import java.time.Duration;
@@ -55,7 +54,8 @@ class BackupOccasionTest {
         List<SavedVolume> copies = new ArrayList<>();
         for (int day = 0; day < 7; day++) {
             Instant boot = NIGHT.plus(Duration.ofDays(day)).plus(Duration.ofHours(6));
-            copies.addFirst(at(boot, window(copies, boot, true).equals(NEVER) ? live() : Samples.frozen("a")));
+            copies.addFirst(
+                    at(boot, window(copies, boot, true).equals(NEVER) ? Samples.live("a") : Samples.frozen("a")));
         }
 
         assertThat(copies.reversed())
@@ -92,8 +92,8 @@ class BackupOccasionTest {
 
     @Test
     void aCopyWithoutAFreezeIsSavedButNotPreferred() {
-        assertThat(live().isSaved()).isTrue();
-        assertThat(live().hasGoodData()).isFalse();
+        assertThat(Samples.live("a").isSaved()).isTrue();
+        assertThat(Samples.live("a").hasGoodData()).isFalse();
         assertThat(Samples.inconsistent("a").isSaved()).isFalse();
     }
 
@@ -103,10 +103,6 @@ class BackupOccasionTest {
 
     private static BackupOccasion scheduled(Instant now, boolean isFirstAttempt) {
         return BackupOccasion.scheduled(TIMES, true, SaveSchedule.slot(TIMES, now), isFirstAttempt, now);
-    }
-
-    private static SavedVolume live() {
-        return Samples.frozen("a").with(new VolumeResult("a", "c".repeat(64), VolumeResult.LIVE, 1, 0, "", null, ""));
     }
 
     private static SavedVolume at(Instant time, SavedVolume copy) {

@@ -37,6 +37,22 @@ class BackupRetentionTest {
     }
 
     @Test
+    void volumesThatComeAndGoWithinADayDoNotDisplaceEarlierDays() {
+        assertThat(expired(2, backup(3, 20, frozen("b")), backup(2, 20, frozen("a")), backup(1, 10)))
+                .containsExactly("b2");
+    }
+
+    @Test
+    void theWeeklyBackupIsAConsistentOne() {
+        List<BackupManifest> backups =
+                List.of(backup(3, 30, failed("b")), backup(2, 20, Samples.live("a")), backup(1, 10, frozen("a")));
+
+        assertThat(new BackupRetention(1, 1, 0).expired(backups, List.of()))
+                .map(BackupManifest::name)
+                .containsExactly("b2");
+    }
+
+    @Test
     void theLastConsistentAndTheNewestCopyOfAVolumeAreKept() {
         assertThat(expired(
                         1,

@@ -39,6 +39,10 @@ final class Samples {
                 .with(new VolumeResult(name, "b".repeat(64), VolumeResult.LIVE, 1, 0, "the hook failed", null, ""));
     }
 
+    static SavedVolume live(String name) {
+        return inconsistent(name).with(inconsistent(name).result().withError(""));
+    }
+
     static SavedVolume failed(String name) {
         return frozen(name).failed("the node is down");
     }

@@ -63,7 +63,7 @@ public record BackupRetention(int count, int weeks, int months) {
                 .toList();
     }
 
-    /** Prefers a backup in which no volume has failed. */
+    /** Prefers a backup in which no volume has failed or is only a live copy. */
     private static Collection<BackupManifest> lastOfEach(
             List<BackupManifest> backups, int periods, UnaryOperator<LocalDate> start) {
         Map<LocalDate, BackupManifest> last = new LinkedHashMap<>();
@@ -78,7 +78,7 @@ public record BackupRetention(int count, int weeks, int months) {
 
     private static boolean isComplete(BackupManifest backup) {
         return backup.volumes().stream()
-                .allMatch(volume -> volume.result().error().isEmpty());
+                .allMatch(volume -> volume.result().error().isEmpty() && (volume.hasGoodData() || !volume.hasData()));
     }
 
     /** Finds the newest consistent copy of a volume, or else the newest one. */
@@ -94,13 +94,14 @@ public record BackupRetention(int count, int weeks, int months) {
                 .findFirst();
     }
 
+    /** The last copy of a volume that was deleted in between is kept as a {@link DataLoss}. */
     private static boolean replaces(BackupManifest later, BackupManifest earlier) {
         return later.slot() == earlier.slot()
                 && later.sequence() > earlier.sequence()
                 && earlier.volumes().stream()
                         .filter(SavedVolume::hasGoodData)
                         .allMatch(volume -> later.volume(volume.name())
-                                .filter(SavedVolume::hasGoodData)
-                                .isPresent());
+                                .map(SavedVolume::hasGoodData)
+                                .orElse(true));
     }
 }
