@@ -1,5 +1,6 @@
 package io.kvorum.backups;
 
+import io.kvorum.backups.state.Placements;
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.SiteInventory;
@@ -70,7 +71,7 @@ record BackupContext(
     /** Returns true if the default target has no volume to save, and had none at its last backup. Needs no quorum. */
     boolean isAtRest(BackupTarget target) throws IOException {
         return settings.isDefault(target)
-                && site.volumes().stream().allMatch(LocalVolume::excluded)
+                && site.volumes().stream().allMatch(volume -> volume.excluded() || !SecondCopies.hasSettled(volume, server.now()))
                 && state(target).peek().volumes().isEmpty();
     }
 
@@ -100,6 +101,10 @@ record BackupContext(
 
     SharedRecord<TargetState> state(BackupTarget target) {
         return TargetState.in(server.store(), target);
+    }
+
+    SharedRecord<Placements> placements(BackupTarget target) {
+        return Placements.in(server.store(), target);
     }
 
     SharedRecord<RestoreQueue> restores() {

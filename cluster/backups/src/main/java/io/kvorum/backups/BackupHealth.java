@@ -1,5 +1,8 @@
 package io.kvorum.backups;
 
+import java.util.EnumSet;
+import java.util.EnumMap;
+import java.util.Set;
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.restore.LeftDirectories;
@@ -33,6 +36,7 @@ import org.slf4j.LoggerFactory;
 final class BackupHealth {
     private static final Logger LOG = LoggerFactory.getLogger(BackupHealth.class);
     private static final int MAX_NAMES = 5;
+    private static final int MAX_UNSAVED = 100;
     private static final Duration SAVE_TIME = Duration.ofHours(1);
 
     /** Makes a nightly backup overdue after 37 hours, when the next one and its repetitions have had half a day. */
@@ -67,12 +71,7 @@ final class BackupHealth {
                 SaveRules.maxAge(interval, SAVE_TIME, Duration.ofNanos(System.nanoTime() - startNanos));
         for (BackupTarget target : context.settings().targets()) {
             if (!context.isAtRest(target)) {
-                problems.addAll(problems(
-                        target.text(),
-                        context.state(target).peek(),
-                        volumes,
-                        maxAge,
-                        context.server().now()));
+                problems.addAll(problemsOf(target, volumes, maxAge));
             }
         }
         if (!volumes.isEmpty()) {
@@ -85,9 +84,13 @@ final class BackupHealth {
                         orNull(each.getValue().test().time()),
                         context.lacksToken(new BackupTarget(each.getKey()))))
                 .toList();
+        SecondCopies copies = SecondCopies.of(context);
+        List<String> unsaved = context.site().unsavedClaims();
         var status = new BackupStatus(
                 targets,
-                volumes.stream().map(volume -> summary(volume, states.values())).toList());
+                volumes.stream().map(volume -> summary(volume, states.values(), copies)).toList(),
+                unsaved.stream().limit(MAX_UNSAVED).toList());
+        addIfAny(problems, ProblemKind.VOLUME_NOT_SAVED, "Backups do not save these kinds of volume: %s.", unsaved.stream());
         problems.addAll(dataProblems());
         problems.addAll(new TargetWarnings(context).of(context.settings().targets()));
         if (context.settings().isDrill()) {
@@ -97,22 +100,65 @@ final class BackupHealth {
                             "This cluster is a restore drill: it saves no backups, sends no notifications and has no virtual IP, and its pods cannot connect to other hosts."));
             return new BackupStatus.Report(status, problems);
         }
-        List<String> missing = status.claimsWithoutBackup();
-        if (!missing.isEmpty()) {
-            problems.add(ProblemKind.VOLUME_BACKUP_MISSING.of(
-                    "",
-                    "Volumes without a backup lose their data if their disk fails: %s.".formatted(firstOf(missing))));
-        }
+        problems.addAll(missingCopies(copies, volumes));
         return new BackupStatus.Report(status, problems);
+    }
+
+    private List<HealthProblem> problemsOf(BackupTarget target, List<LocalVolume> volumes, Optional<Duration> maxAge) {
+        TargetState state = context.state(target).peek();
+        Instant now = context.server().now();
+        if (!context.settings().isDefault(target)) {
+            return problems(target.text(), state, volumes, maxAge, now);
+        }
+        Set<String> misfits = context.placements(target).peek().misfits().keySet();
+        return problemsOfDefault(
+                state,
+                volumes.stream().filter(each -> !misfits.contains(each.volume().name())).toList(),
+                maxAge,
+                context.settings().targets().size() == 1,
+                now);
+    }
+
+    /**
+     * Nobody has asked for the default target, so its problems are only advice while they may end by themselves, or if there is another
+     * target. Its cluster data is due only since it has had a volume.
+     */
+    static List<HealthProblem> problemsOfDefault(
+            TargetState state, List<LocalVolume> volumes, Optional<Duration> maxAge, boolean isOnlyTarget, Instant now) {
+        TargetState since = state.volumes().isEmpty() ? state.saved(now, Map.of()) : state;
+        Predicate<HealthProblem> mayEnd = problem -> (problem.is(ProblemKind.BACKUP_FAILED)
+                        && state.backup().failures() < SecondCopies.PERSISTENT)
+                || (problem.is(ProblemKind.BACKUP_TEST_FAILED) && state.test().failures() < 2);
+        return problems(BackupTarget.PEERS.text(), since, volumes, maxAge, now).stream()
+                .map(problem -> isOnlyTarget && !mayEnd.test(problem) ? problem : problem.with(HealthProblem.Severity.ADVICE))
+                .toList();
+    }
+
+    /** Returns one problem for each reason. */
+    static List<HealthProblem> missingCopies(SecondCopies copies, List<LocalVolume> volumes) {
+        Map<SecondCopies.Reason, List<String>> names = new EnumMap<>(SecondCopies.Reason.class);
+        Set<SecondCopies.Reason> lasting = EnumSet.noneOf(SecondCopies.Reason.class);
+        for (LocalVolume volume : volumes) {
+            copies.gapOf(volume).or(() -> copies.lackOfSpace(volume, false)).ifPresent(gap -> {
+                names.computeIfAbsent(gap.reason(), _ -> new ArrayList<>())
+                        .add(volume.volume().claimKey() + (gap.detail().isEmpty() ? "" : " (%s)".formatted(gap.detail())));
+                if (gap.isLasting()) {
+                    lasting.add(gap.reason());
+                }
+            });
+        }
+        return names.entrySet().stream()
+                .map(each -> new HealthProblem(
+                        ProblemKind.VOLUME_BACKUP_MISSING.id(),
+                        each.getKey() == SecondCopies.Reason.OFF ? "" : each.getKey().id(),
+                        lasting.contains(each.getKey()) ? HealthProblem.Severity.WARNING : HealthProblem.Severity.ADVICE,
+                        each.getKey().message.formatted(firstOf(each.getValue())),
+                        each.getKey().action))
+                .toList();
     }
 
     private List<HealthProblem> dataProblems() throws IOException {
         List<HealthProblem> problems = new ArrayList<>();
-        addIfAny(
-                problems,
-                ProblemKind.VOLUME_NOT_SAVED,
-                "Backups do not save the kind of volume that these claims have: %s.",
-                context.site().unsavedClaims().stream());
         if (context.settings().targets().isEmpty()) {
             return problems;
         }
@@ -213,7 +259,7 @@ final class BackupHealth {
                         "", "Volumes wait for their restore: %s.".formatted(firstOf(waiting))));
     }
 
-    private static BackupStatus.Volume summary(LocalVolume volume, Collection<TargetState> states) {
+    private static BackupStatus.Volume summary(LocalVolume volume, Collection<TargetState> states, SecondCopies copies) {
         Optional<TargetState.Copy> newest = states.stream()
                 .flatMap(state ->
                         Stream.ofNullable(state.volumes().get(volume.volume().name())))
@@ -223,7 +269,8 @@ final class BackupHealth {
                 volume.volume().name(),
                 volume.node(),
                 newest.map(TargetState.Copy::time).orElse(null),
-                newest.map(TargetState.Copy::consistency).orElse(null));
+                newest.map(TargetState.Copy::consistency).orElse(null),
+copies.gapOf(volume).map(gap -> gap.reason().id()).orElse(null));
     }
 
     void register(PrometheusRegistry registry) {

@@ -1,5 +1,6 @@
 package io.kvorum.backups;
 
+import io.kvorum.backups.repository.Shortages;
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.BackupManifest;
@@ -67,12 +68,13 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
             BackupManifest saved = run.save();
             outcome.backups().add(saved);
             outcome.problems().addAll(run.problems());
+ new VolumePlacement(context, catalogue).record(saved);
             BackupHistory history = context.history(catalogue);
             // An on-demand backup satisfies the schedule too.
             Optional<Long> done = context.settings()
                     .schedule(context.server().caHash())
                     .map(times -> SaveSchedule.slot(times, saved.time()))
-                    .filter(_ -> run.problems().isEmpty());
+                    .filter(_ -> failures(run.problems(), round).isEmpty());
             context.state(target)
                     .update(state -> withCopies(state, history)
                             .withSlot(done.orElse(state.slot()))
@@ -87,7 +89,7 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
         }
         if (counts(result)) {
             context.state(target)
-                    .update(state -> state.attempted(context.server().now(), result.problems()));
+                    .update(state -> state.attempted(context.server().now(), failures(result.problems(), round)));
         }
         if (result.problems().isEmpty()) {
             LOG.atInfo()
@@ -101,6 +103,12 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
                     .log("a backup failed or is incomplete");
         }
         return result;
+    }
+
+    /** A volume that is known not to fit in the default target has a problem of its own, and a retry would not save it. */
+    private List<String> failures(List<String> problems, BackupRound round) {
+        boolean areKnown = context.settings().isDefault(target) && round.shortages().found().isEmpty();
+        return problems.stream().filter(each -> !areKnown || !Shortages.isCauseOf(each)).toList();
     }
 
     /** Lets the other targets of a round copy the volumes that this one has already. */

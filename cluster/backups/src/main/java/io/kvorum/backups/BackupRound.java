@@ -1,5 +1,10 @@
 package io.kvorum.backups;
 
+import io.kvorum.model.EnvironmentFailed;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import io.kvorum.backups.repository.Shortages;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.model.task.Threads;
 import io.kvorum.restic.BackupFailed;
@@ -29,12 +34,16 @@ final class BackupRound {
     /** Waits for a target that is still being opened. A farther one then takes its place. */
     private static final Duration OPENING_LIMIT = Duration.ofMinutes(2);
 
+    /** The first makes room, and the second is for volumes that have moved to another server. */
+    private static final int MAX_REPETITIONS = 2;
+
     private final BackupContext context;
     private final BackupOccasion occasion;
     private final List<BackupTarget> targets;
     private final List<BackupTarget> sources;
     private final Predicate<BackupTarget> isDue;
     private final SharedCopies copies;
+    private final Shortages shortages;
     private final long startNanos = System.nanoTime();
     private volatile long checkedNanos = startNanos;
     private volatile boolean isSuspended;
@@ -42,6 +51,11 @@ final class BackupRound {
     /** @param isDue tells if a target needs a further backup, for which a long copy is suspended */
     BackupRound(
             BackupContext context, BackupOccasion occasion, List<BackupTarget> targets, Predicate<BackupTarget> isDue) {
+        this(context, occasion, targets, isDue, new PeerSpace(context, _ -> {}).before(occasion));
+    }
+
+    private BackupRound(BackupContext context, BackupOccasion occasion, List<BackupTarget> targets, Predicate<BackupTarget> isDue, Shortages shortages) {
+        this.shortages = shortages;
         this.context = context;
         this.occasion = occasion;
         this.targets = targets;
@@ -62,6 +76,29 @@ final class BackupRound {
 
     /** Returns the outcomes in the order of the targets. The caller holds the backup lock. */
     Map<BackupTarget, BackupOperations.Outcome> save(Consumer<String> progress) throws InterruptedException {
+        Map<BackupTarget, BackupOperations.Outcome> outcomes = saveOnce(progress);
+        BackupRound last = this;
+        for (int repetition = 0; outcomes.containsKey(BackupTarget.PEERS); repetition++) {
+            Optional<Shortages> next = last.makeRoom(Objects.requireNonNull(outcomes.get(BackupTarget.PEERS)), progress);
+            if (next.isEmpty() || repetition == MAX_REPETITIONS) {
+                break;
+            }
+            last = new BackupRound(context, occasion, List.of(BackupTarget.PEERS), isDue, next.get());
+            outcomes.putAll(last.saveOnce(progress));
+        }
+        return outcomes;
+    }
+
+    private Optional<Shortages> makeRoom(BackupOperations.Outcome outcome, Consumer<String> progress) throws InterruptedException {
+        try {
+            return new PeerSpace(context, progress).after(shortages, outcome.backups());
+        } catch (IOException | EnvironmentFailed e) {
+            outcome.problems().add("failed to make room: " + BackupFailed.describe(e));
+            return Optional.empty();
+        }
+    }
+
+    private Map<BackupTarget, BackupOperations.Outcome> saveOnce(Consumer<String> progress) throws InterruptedException {
         List<Callable<BackupOperations.Outcome>> tasks = new ArrayList<>();
         Stream.concat(targets.stream(), sources.stream())
                 .forEach(target -> tasks.add(() -> {
@@ -85,6 +122,10 @@ final class BackupRound {
     BackupOccasion occasion() {
         return occasion;
     }
+
+    Shortages shortages() {
+return shortages;
+}
 
     SharedCopies copies() {
         return copies;

@@ -151,7 +151,7 @@ final class BackupRun {
                 if (content.isStale()) {
                     throw new BackupFailed("the cluster has no quorum");
                 }
-                DiskReserve.REDUCED.require(directory, content.sizeBytes());
+                DiskReserve.REDUCED.above(server.disk()).require(directory, content.sizeBytes());
                 SnapshotWriter.write(directory.resolve(ClusterRepository.SNAPSHOT), content);
             }
             Inspection seen = SnapshotCatalogue.inspect(directory.resolve(ClusterRepository.SNAPSHOT));

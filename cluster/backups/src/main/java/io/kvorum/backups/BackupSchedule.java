@@ -32,12 +32,13 @@ final class BackupSchedule implements AutoCloseable {
     /** Applications and the other nodes start first. */
     private static final Duration START_DELAY = Duration.ofMinutes(2);
 
-    private static final Backoff RETRY = new Backoff(Duration.ofMinutes(5), Duration.ofHours(6));
+    static final Backoff RETRY = new Backoff(Duration.ofMinutes(5), Duration.ofHours(6));
 
     private final BackupContext context;
     private final ClusterLock lock;
     private final Optional<CronTimes> times;
     private final SaveSchedule task;
+    private final DiskWatch disk;
     /** The remaining fields belong to the task, and to the operation for which it waits. */
     private final Map<BackupTarget, Long> savedNanos = new HashMap<>();
 
@@ -47,6 +48,7 @@ final class BackupSchedule implements AutoCloseable {
     BackupSchedule(BackupContext context, ClusterLock lock) {
         this.context = context;
         this.lock = lock;
+        this.disk = new DiskWatch(context, lock);
         this.times = context.settings().schedule(context.server().caHash());
         this.task = new SaveSchedule(
                 BackgroundTask.named("backup-schedule")
@@ -118,6 +120,9 @@ final class BackupSchedule implements AutoCloseable {
                         () -> new BackupOperations(context, target, _ -> {}).test(interval));
             }
         }
+        if (targets.contains(BackupTarget.PEERS)) {
+            disk.check();
+        }
         if (!problems.isEmpty()) {
             throw new BackupFailed("the new token does not open the backups yet: " + problems.getFirst());
         }
@@ -150,7 +155,7 @@ final class BackupSchedule implements AutoCloseable {
     private boolean needsBackup(BackupTarget target, TargetState state) {
         try {
             return !context.isAtRest(target)
-                    && (isBackupDue(state, slot(now()), now()) || isFromTheFuture(target, state));
+                    && (isBackupDue(state, slot(now()), now()) || isFromTheFuture(target, state) || SecondCopies.of(context).isDue(target, context.site().volumes(), now()));
         } catch (IOException e) {
             throw new BackupFailed(BackupFailed.describe(e), e);
         }

@@ -10,8 +10,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The backups in the cluster's status. The components are the fields of its JSON form, in which a missing time is null. */
-public record BackupStatus(List<Target> targets, List<Volume> volumes) {
+/**
+ * The backups in the cluster's status. The components are the fields of its JSON form, in which a missing time is null.
+ *
+ * @param unsaved the first claims and host paths of a kind that no backup saves
+ */
+public record BackupStatus(List<Target> targets, List<Volume> volumes, List<String> unsaved) {
     public static final String FIELD = "backups";
 
     /**
@@ -22,13 +26,18 @@ public record BackupStatus(List<Target> targets, List<Volume> volumes) {
     public record Target(
             String name, @Nullable Instant saved, @Nullable Instant tested, boolean tokenMissing) {}
 
-    /** A local-path volume that has not opted out, with its newest backup in any target. */
+    /**
+     * A local-path volume that has not opted out, with its newest backup in any target.
+     *
+     * @param noSecondCopy the reason why it has no copy on another device; null if it has one
+     */
     public record Volume(
             String claim,
             String name,
             String node,
             @Nullable Instant time,
-            @Nullable String consistency) {}
+            @Nullable String consistency,
+ @Nullable String noSecondCopy) {}
 
     /** The status and its problems. */
     record Report(BackupStatus status, List<HealthProblem> problems) {}
@@ -53,8 +62,8 @@ public record BackupStatus(List<Target> targets, List<Volume> volumes) {
                                         each.path("name").asString(""),
                                         each.path("node").asString(""),
                                         StatusJson.time(each.path("time")),
-                                        StatusJson.string(each.path("consistency"))))
-                                .toList());
+                                        StatusJson.string(each.path("consistency")), StatusJson.string(each.path("noSecondCopy")))).toList(),
+ json.path("unsaved").valueStream().map(JsonNode::asString).toList());
     }
 
     public List<String> claimsWithoutBackup() {
@@ -62,6 +71,10 @@ public record BackupStatus(List<Target> targets, List<Volume> volumes) {
                 .filter(each -> each.time() == null)
                 .map(Volume::claim)
                 .toList();
+    }
+
+    public long withoutSecondCopy() {
+        return volumes.stream().filter(each -> each.noSecondCopy() != null).count() + unsaved.size();
     }
 
     public Optional<Instant> oldestVolumeBackup() {

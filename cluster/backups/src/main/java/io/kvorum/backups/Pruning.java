@@ -1,5 +1,7 @@
 package io.kvorum.backups;
 
+import io.kvorum.backups.repository.SavedVolume;
+import java.util.Optional;
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.BackupManifest;
@@ -112,6 +114,49 @@ record Pruning(BackupContext context, BackupCatalogue catalogue, Consumer<String
         }
         // Also without a backup to delete, this discards the rejected upload.
         delete(selected, history, true).forEach(progress);
+    }
+
+    /** Returns the backups that may give way on a server's disk: the expired ones first, then the oldest, and no last copy of anything. */
+    List<BackupManifest> expendable() throws IOException {
+        PrunePlan.View view = view();
+        List<BackupManifest> line = view.history().line();
+        List<BackupManifest> candidates = new ArrayList<>(view.history().managed(view.now()));
+        candidates.removeIf(each -> view.needed().contains(each.name())
+                || view.history().losses().stream().anyMatch(loss -> loss.backup().equals(each.name())));
+        for (BackupManifest newest : line.stream().limit(1).toList()) {
+            candidates.remove(newest);
+            for (SavedVolume volume : newest.volumes()) {
+                if (!volume.source().excluded()) {
+                    candidates.removeAll(lastCopies(line, volume.name()));
+                }
+            }
+        }
+        return candidates.reversed().stream()
+                .filter(each -> !isHiddenByCommand(view.marks().get(each)))
+                .sorted(Comparator.comparing(each -> !view.marks().containsKey(each)))
+                .toList();
+    }
+
+    /** Returns the newest copy, the newest consistent one, and the newest whose server is reachable. */
+    private List<BackupManifest> lastCopies(List<BackupManifest> line, String volume) throws IOException {
+        List<BackupManifest> last = new ArrayList<>();
+        BackupRetention.newestWith(line, volume, SavedVolume::hasData).ifPresent(last::add);
+        BackupRetention.newestWith(line, volume, SavedVolume::hasGoodData).ifPresent(last::add);
+        for (BackupManifest backup : line) {
+            Optional<SavedVolume> copy = backup.volume(volume);
+            if (copy.isPresent() && catalogue.locate(copy.get()).isPresent()) {
+                last.add(backup);
+                break;
+            }
+        }
+        return last;
+    }
+
+    /** Deletes these backups, and the remains of rejected uploads. */
+    void giveWay(List<BackupManifest> backups) throws IOException, InterruptedException {
+        Map<BackupManifest, Grounds> selected = new LinkedHashMap<>();
+        backups.forEach(each -> selected.put(each, new Grounds.DiskPressure()));
+        delete(selected, context.history(catalogue), true).forEach(progress);
     }
 
     private static boolean isHiddenByCommand(@Nullable HiddenMark mark) {

@@ -61,6 +61,7 @@ final class VolumeTransfers {
     private final Draft draft;
     private final Consumer<String> progress;
     private final ChunkerParameters chunker;
+    private final VolumePlacement placement;
     private final Map<String, SavedVolume> results = new ConcurrentHashMap<>();
     /** The volumes of which the target has rejected a file. */
     private final Set<String> rejected = ConcurrentHashMap.newKeySet();
@@ -77,6 +78,7 @@ final class VolumeTransfers {
         this.round = round;
         this.draft = draft;
         this.progress = progress;
+        this.placement = new VolumePlacement(context, catalogue);
         this.chunker = new ChunkerParameters(context, target);
     }
 
@@ -119,7 +121,7 @@ final class VolumeTransfers {
     private void copy(SavedVolume entry, SharedCopies.Offer offer, Runnable check) throws InterruptedException {
         SavedVolume saved = offer.saved();
         try {
-            Location location = locationFor(entry);
+            Location location = placement.select(entry, draft.locations());
             if (offer.target().equals(target) && location.has(saved.snapshotFile())) {
                 enter(saved);
                 return;
@@ -177,7 +179,7 @@ final class VolumeTransfers {
         List<NodeJobs.Assignment> assignments = new ArrayList<>();
         for (SavedVolume entry : entries) {
             try {
-                Location location = locationFor(entry);
+                Location location = placement.select(entry, draft.locations());
                 Restic restic = catalogue.target().restic(location, entry.repository(), entry.password());
                 chunker.prepare(restic, entry);
                 assignments.add(new NodeJobs.Assignment(itemFor(entry), uploads(location, restic, entry)));
@@ -262,15 +264,9 @@ final class VolumeTransfers {
         }
     }
 
-    private Location locationFor(SavedVolume entry) throws IOException {
-        return catalogue
-                .target()
-                .locationFor(SiteInventory.nodesOf(entry.source()), entry.repository(), draft.locations());
-    }
-
     private RepositoryFiles uploads(Location location, Restic restic, SavedVolume entry) {
         RepositoryFiles limited = Objects.requireNonNull(draft.shares().get(location.server()))
-                .limit(new UploadLog(restic.files()).recording(draft.sequence()), entry);
+                .limit(new UploadLog(restic.files()).recording(draft.sequence()), entry, location, round.shortages());
         return new Subtree(limited, "") {
             @Override
             public void write(String name, long length, InputStream content) throws IOException {

@@ -340,7 +340,7 @@ record Remedy(String action, String check, String command) {
                         "k3s backup verify");
             case VOLUME_BACKUP_MISSING ->
                 new Remedy(
-                        "Set backup-target on all servers; see docs/operating/backups.md. If a claim needs no backup, annotate it with kvorum.io/backup=false.",
+                        "Add a server or a backup-target; see docs/operating/backups.md. If a claim needs no backup, annotate it with kvorum.io/backup=false.",
                         "backups",
                         "kubectl get pvc -A");
             case BACKUP_SECOND_WRITER ->
@@ -365,7 +365,7 @@ record Remedy(String action, String check, String command) {
                         "k3s status");
             case VOLUME_NOT_SAVED ->
                 new Remedy(
-                        "Annotate a static local volume with kvorum.io/backup=true. Save other kinds with their own tools, and annotate the claim with kvorum.io/backup=false.",
+                        "Replace a hostPath with a claim, and annotate a static local volume with kvorum.io/backup=true. Save other kinds with their own tools, and annotate the claim or pod with kvorum.io/backup=false.",
                         "backups",
                         "k3s kubectl get pv");
             case VOLUME_DATA_LOST ->

@@ -40,12 +40,14 @@ public final class SiteInventory {
 
     private final Callable<List<Optional<LocalVolume>>> volumes;
     private final Callable<List<Claim>> claims;
+    private final Callable<List<List<String>>> hostPaths;
     private final Callable<List<SiteNode>> nodes;
     private final Callable<List<StorageClass>> classes;
 
     public SiteInventory(ObjectSource objects) {
         this.volumes = objects.summaries("", "persistentvolumes", "", LocalVolume::of);
         this.claims = objects.summaries("", "persistentvolumeclaims", "", SiteInventory::claim);
+        this.hostPaths = objects.summaries("", "pods", "", HostPaths::of);
         this.nodes = objects.summaries("", "nodes", "", SiteInventory::readNode);
         this.classes = objects.summaries(
                 "storage.k8s.io", "storageclasses", "", object -> Json.read(object.toString(), StorageClass.class));
@@ -66,17 +68,16 @@ public final class SiteInventory {
                 .toList();
     }
 
-    /** Returns the bound claims that have not opted out, and whose volumes are of a kind that no backup saves. */
+    /** Returns the bound claims that have not opted out, and whose volumes are of a kind that no backup saves, followed by the {@link HostPaths} of pods. */
     public List<String> unsavedClaims() throws IOException {
         Set<String> known = list(volumes).stream()
                 .flatMap(Optional::stream)
                 .map(each -> each.volume().name())
                 .collect(Collectors.toSet());
-        return list(claims).stream()
+        Stream<String> ofClaims = list(claims).stream()
                 .filter(claim -> !claim.isExcluded() && !claim.volume().isEmpty() && !known.contains(claim.volume()))
-                .map(Claim::key)
-                .sorted()
-                .toList();
+                .map(Claim::key).sorted();
+ return Stream.concat(ofClaims, list(hostPaths).stream().flatMap(List::stream).distinct().sorted()).toList();
     }
 
     /** Returns the nodes with a copy of a replicated volume, or else the volume's own node. */

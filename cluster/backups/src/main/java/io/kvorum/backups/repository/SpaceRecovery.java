@@ -1,5 +1,6 @@
 package io.kvorum.backups.repository;
 
+import java.util.HashMap;
 import io.kvorum.backups.storage.Location;
 import io.kvorum.restic.RepositoryFiles;
 import io.kvorum.restic.Restic;
@@ -19,7 +20,7 @@ public record SpaceRecovery(BackupCatalogue catalogue) {
     private static final Pattern TOTAL = Pattern.compile("total prune: +\\d+ blobs / ([\\d.]+) ([KMGT]?)i?B");
 
     /** Returns the bytes that deleting the first candidates frees. It does not decrease with their number. */
-    interface Gain {
+    public interface Gain {
         long of(int count) throws IOException, InterruptedException;
     }
 
@@ -39,15 +40,26 @@ public record SpaceRecovery(BackupCatalogue catalogue) {
                         : 0;
             }
             if (needed > 0 && catalogue.isComplete(location)) {
-                Gain gain = first -> freedBytes(location, failed, candidates.subList(0, first));
+                Gain gain = gain(location, failed.cluster(), candidates);
                 count = Math.max(count, fewest(needed - location.freeBytes(), candidates.size(), gain));
             }
         }
         return candidates.subList(0, count);
     }
 
+    /** Includes the remains of rejected uploads. It measures each count once, and finds nothing where a prune would not run. */
+    public Gain gain(Location location, String cluster, List<BackupManifest> candidates) {
+        Map<Integer, Long> known = new HashMap<>();
+        return count -> {
+            if (!known.containsKey(count) && catalogue.isComplete(location)) {
+                known.put(count, freedBytes(location, cluster, candidates.subList(0, count)));
+            }
+            return known.getOrDefault(count, 0L);
+        };
+    }
+
     /** Returns the smallest number of candidates that frees the missing bytes, or 0 if all of them do not. */
-    static int fewest(long missingBytes, int candidates, Gain gain) throws IOException, InterruptedException {
+    public static int fewest(long missingBytes, int candidates, Gain gain) throws IOException, InterruptedException {
         if (missingBytes <= 0 || gain.of(candidates) < missingBytes) {
             return 0;
         }
@@ -64,14 +76,14 @@ public record SpaceRecovery(BackupCatalogue catalogue) {
         return high;
     }
 
-    private long freedBytes(Location location, BackupManifest failed, List<BackupManifest> dropped)
+    private long freedBytes(Location location, String cluster, List<BackupManifest> dropped)
             throws IOException, InterruptedException {
         Map<String, List<SavedVolume>> kept = BackupPruner.byRepository(catalogue.backups().stream()
                 .filter(each -> !dropped.contains(each))
                 .toList());
         long bytes = 0;
         for (String repository :
-                BackupPruner.byRepository(catalogue.backupsOf(failed.cluster())).keySet()) {
+                BackupPruner.byRepository(catalogue.backupsOf(cluster)).keySet()) {
             List<SavedVolume> volumes = kept.getOrDefault(repository, List.of());
             if (volumes.isEmpty()) {
                 bytes += location.repository(repository).list("data").stream()

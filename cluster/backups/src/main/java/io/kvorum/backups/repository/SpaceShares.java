@@ -1,5 +1,6 @@
 package io.kvorum.backups.repository;
 
+import io.kvorum.backups.storage.DiskShare;
 import io.kvorum.backups.storage.Location;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.RepositoryFiles;
@@ -17,6 +18,8 @@ import java.util.Map;
 public final class SpaceShares {
     /** The part of all space that is kept for a party that has stored little so far. */
     private static final int SMALL_PART = 20;
+
+private static final int BLOCK_BYTES = 4096;
 
     private final Map<String, Long> byNode = new HashMap<>();
     private final Map<String, Long> byNamespace = new HashMap<>();
@@ -58,13 +61,37 @@ public final class SpaceShares {
         };
     }
 
+    /**
+     * Like {@link #limit(RepositoryFiles, SavedVolume)}, but on a server's own disk, it also applies the {@link DiskShare}, and measures a
+     * volume that does not fit.
+     *
+     * @throws BackupFailed if the volume is known not to fit
+     */
+    public RepositoryFiles limit(RepositoryFiles files, SavedVolume volume, Location location, Shortages shortages) {
+        return location.share() == null ? limit(files, volume) : new MeasuredUploads(files, volume, location, this, shortages);
+    }
+
+    synchronized boolean tryCharge(SavedVolume volume, long bytes) {
+        boolean fits = Math.max(bytes, BLOCK_BYTES) + reservedForOthers(volume, bytes) <= freeBytes;
+        if (fits) {
+            charge(volume.source().node(), namespace(volume), bytes);
+        }
+        return fits;
+    }
+
+    /** Returns the space that must remain free if the volume adds these bytes. */
+    synchronized long reservedForOthers(SavedVolume volume, long bytes) {
+        long blocks = Math.max(bytes, BLOCK_BYTES);
+        return Math.max(kept(byNode, volume.source().node(), blocks), kept(byNamespace, namespace(volume), blocks));
+    }
+
     synchronized void add(String node, String namespace, long bytes) {
         byNode.merge(node, bytes, Long::sum);
         byNamespace.merge(namespace, bytes, Long::sum);
     }
 
     synchronized void charge(String node, String namespace, long bytes) {
-        long blocks = Math.max(bytes, 4096);
+        long blocks = Math.max(bytes, BLOCK_BYTES);
         require(byNode, node, "node", blocks);
         require(byNamespace, namespace, "namespace", blocks);
         add(node, namespace, blocks);
@@ -72,22 +99,26 @@ public final class SpaceShares {
     }
 
     private void require(Map<String, Long> used, String party, String kind, long bytes) {
-        if (used.size() < 2) {
-            return;
-        }
-        long total =
-                freeBytes + used.values().stream().mapToLong(Long::longValue).sum();
-        long share = total / used.size();
-        long kept = used.entrySet().stream()
-                .filter(other -> !other.getKey().equals(party))
-                .mapToLong(other ->
-                        Math.clamp(share - other.getValue(), 0, Math.max(other.getValue(), total / SMALL_PART)))
-                .sum();
-        if (kept > 0 && used.getOrDefault(party, 0L) + bytes > share && freeBytes - bytes < kept) {
+        long kept = kept(used, party, bytes);
+        if (kept > 0 && freeBytes - bytes < kept) {
             throw new BackupFailed(
                     "the target is too full: the %s %s has used its share, and the last %d MiB are kept for the others"
                             .formatted(kind, party, kept >> 20));
         }
+    }
+
+    private long kept(Map<String, Long> used, String party, long bytes) {
+        if (used.size() < 2) {
+            return 0;
+        }
+        long total = freeBytes + used.values().stream().mapToLong(Long::longValue).sum();
+        long share = total / used.size();
+        return used.getOrDefault(party, 0L) + bytes <= share
+                ? 0
+                : used.entrySet().stream()
+                        .filter(other -> !other.getKey().equals(party))
+                        .mapToLong(other -> Math.clamp(share - other.getValue(), 0, Math.max(other.getValue(), total / SMALL_PART)))
+                        .sum();
     }
 
     private static String namespace(SavedVolume volume) {

@@ -15,6 +15,12 @@ public record DiskShare(long usedBytes, long spareBytes, long untilEvictionBytes
     /** The datastore compacts and saves snapshots only with this much space above the eviction threshold. */
     private static final long DATASTORE_BYTES = 256L << 20;
 
+    /** Returns how many of these bytes of old backups must go; 0 if none must, or if that would not make room. */
+    public long toFree(long expendableBytes) {
+        long missing = -spareBytes <= expendableBytes ? -spareBytes : -untilEvictionBytes <= expendableBytes && untilEvictionBytes < 0 ? expendableBytes : 0;
+        return Math.max(0, missing);
+    }
+
     /**
      * The rules for one disk.
      *

@@ -88,7 +88,7 @@ final class PageData {
                 .map(HealthProblem::message)
                 .forEach(copy.putArray("problems")::add);
         if (copy.path("backups") instanceof ObjectNode backups) {
-            backups.remove("volumes");
+            backups.remove(List.of("volumes", "unsaved"));
         }
         return copy.without("volumes");
     }

@@ -112,11 +112,17 @@ function virtualIpTile(addresses) {
 function backupTile({backups, problemDetails}) {
   if (!backups) return tile('Last backup', state('unknown', 'Unknown'));
   const newest = backups.targets.map(target => target.saved).filter(Boolean).sort().at(-1);
-  const tone = !newest || problemDetails.some(problem => problem.kind.startsWith('Backup')) ? 'warn' : 'good';
   const volumes = backups.volumes ?? [];
+  const total = volumes.length + (backups.unsaved ?? []).length;
+  const exposed = total - volumes.filter(volume => !volume.noSecondCopy).length;
+  if (!newest && total === 0 && backups.volumes && backups.targets.map(target => target.name).join() === 'peers') {
+    return tile('Last backup', state('good', 'Not needed'), 'There are no volumes');
+  }
+  const tone = !newest || exposed > 0 || problemDetails.some(problem => problem.kind.startsWith('Backup')) ? 'warn' : 'good';
   return tile('Last backup', state(tone, newest ? age(newest) : 'None'), backups.targets.length === 0 && 'No target is configured',
     ...backups.targets.map(target => `${target.name}: ${target.saved ? age(target.saved) : 'none'}`),
-    volumes.length > 0 && `${volumes.filter(volume => volume.time).length} of ${count(volumes.length, 'volume')} backed up`);
+    total > 0 && `${volumes.filter(volume => volume.time).length} of ${count(total, 'volume')} backed up`,
+    exposed > 0 && `${exposed} without a copy on another device`);
 }
 
 function datastoreTile({kind, sizeBytes, quotaBytes}) {

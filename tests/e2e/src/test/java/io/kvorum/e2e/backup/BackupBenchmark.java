@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Compares backups with plain restic, and times a site restore; tests/bench/README.md has the method. */
+/** Compares backups with plain restic, measures the default backups, and times a site restore; tests/bench/README.md has the method. */
 class BackupBenchmark {
     private static final int RUNS = Integer.getInteger("site.runs", 3);
     private static final String ONLY = System.getProperty("site.only", "");
@@ -42,11 +42,17 @@ class BackupBenchmark {
 
     @Test
     void measure() throws Exception {
+        if (isSelected("default")) {
+            new DefaultBackupCost(site).measure(() -> fill(1), this::sample);
+        }
+        if (ONLY.equals("default")) {
+            return;
+        }
         s3 = S3Server.start(site, "h4");
         site.run("mkdir " + DISK);
         HOSTS.forEach(host -> site.configure(
                 host,
-                "site-name: shop\ntoken: shop\n"
+                "site-name: shop\ntoken: shop\nbackup-disable-default: true\n"
                         + s3.configuration().replace(S3Server.TARGET, S3Server.TARGET + ", " + DISK)));
         site.cluster.form(HOSTS);
         site.startPod("shop", "h1", "busybox:1", "while sleep 1; do date >>/data/log; done", "data");
@@ -155,9 +161,13 @@ class BackupBenchmark {
                         .formatted(files, gigabytes * 100));
     }
 
-    private record Sample(long nanos, long extraBytes, String output) {}
+    record Sample(long nanos, long extraBytes, String output) {}
 
     private Sample sample(String name, String command) throws Exception {
+return sample(table, name, command);
+}
+
+    private Sample sample(ResultTable results, String name, String command) throws Exception {
         site.run("sync -f " + BackupSite.DATA);
         Path proc = lab.path("h1", "/proc");
         long before = residentBytes(proc);
@@ -168,7 +178,7 @@ class BackupBenchmark {
             long start = System.nanoTime();
             String output = site.run(command);
             long nanos = System.nanoTime() - start;
-            table.add(name, Duration.ofNanos(nanos));
+            results.add(name, Duration.ofNanos(nanos));
             return new Sample(nanos, peak.get() - before, output);
         }
     }

@@ -57,6 +57,8 @@ class BackupTest {
     void anUnmountedTargetIsReported() {
         assertThat(site.failure("k3s backup save")).contains(USB + " is not mounted");
         site.awaitOutput("k3s status", "The last backup to " + USB + " failed");
+        // The default target has saved the volumes nevertheless, but beside them.
+        site.awaitOutput("k3s status", "2 without a copy on another device");
     }
 
     @Test
@@ -80,6 +82,8 @@ class BackupTest {
         assertThat(site.run("k3s backup verify")).contains("is intact");
         assertThat(site.attempt("h1", "k3s doctor").out())
                 .contains("a file was written, read, listed and deleted in each target");
+        assertThat(site.run("k3s backup list --backup-target peers")).contains(saved.at("/backups/0/name").asString());
+        assertThat(site.run("k3s status || true")).doesNotContain("another device");
     }
 
     @Test

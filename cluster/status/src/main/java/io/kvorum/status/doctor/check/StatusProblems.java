@@ -32,7 +32,6 @@ record StatusProblems(String self, Fact<List<HealthProblem>> problems, List<Heal
     private static final Set<String> REACHABILITY = Set.of("service", "nodes", "ports", "mtu", "pod-network");
     /** Advice that is a finding, because data or alerts are at risk. */
     private static final List<ProblemKind> FAILING_ADVICE = List.of(
-            ProblemKind.VOLUME_BACKUP_MISSING,
             ProblemKind.NOTIFICATIONS_UNDELIVERED,
             ProblemKind.CNI_CONFIGURATION_FOREIGN);
 
@@ -112,6 +111,8 @@ record StatusProblems(String self, Fact<List<HealthProblem>> problems, List<Heal
 
     private static boolean fails(HealthProblem problem) {
         return problem.severity() != HealthProblem.Severity.ADVICE
+                // Without an object, backups are off.
+                || (problem.is(ProblemKind.VOLUME_BACKUP_MISSING) && problem.object().isEmpty())
                 || FAILING_ADVICE.stream().anyMatch(problem::is);
     }
 

@@ -1,0 +1,40 @@
+package io.kvorum.backups.state;
+
+import io.kvorum.backups.storage.BackupTarget;
+import io.kvorum.membership.SharedRecord;
+import io.kvorum.store.Store;
+import java.time.Instant;
+import java.util.Map;
+
+/**
+ * The devices on which a target has stored each volume, and the volumes for which it has no space. Both maps are by volume name.
+ */
+public record Placements(Map<String, Placement> stored, Map<String, Misfit> misfits) {
+    public static final Placements NONE = new Placements(Map.of(), Map.of());
+
+    /**
+     * The place of a volume's newest backup.
+     *
+     * @param node that had the volume
+     * @param server that stores the backup; empty for a bucket
+     * @param isApart false if the backup is on the volume's own drive
+     * @param misses the consecutive backups that stayed on that drive although another server was Ready
+     */
+    public record Placement(String node, String server, boolean isApart, int misses) {
+        /** A restore may have moved the volume to the server that has its backup. */
+        public boolean isApartOn(String currentNode) {
+            return currentNode.equals(node) ? isApart : !currentNode.equals(server);
+        }
+    }
+
+    /** @param bytes the least space that the volume's backup needs on that server */
+    public record Misfit(String server, long bytes, Instant measured) {
+        public String describe() {
+            return "it needs at least %d MiB on %s".formatted(Math.ceilDiv(bytes, 1 << 20), server);
+        }
+    }
+
+    public static SharedRecord<Placements> in(Store store, BackupTarget target) {
+        return BackupRecords.of(store, "placements", target, Placements.class, NONE);
+    }
+}
