@@ -1,7 +1,5 @@
 package io.kvorum.backups;
 
-import io.kvorum.backups.state.Placements;
-import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.backups.repository.BackupCatalogue;
@@ -12,6 +10,7 @@ import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.repository.RepositorySetup;
 import io.kvorum.backups.restore.RestoreQueue;
 import io.kvorum.backups.state.ConfirmedLosses;
+import io.kvorum.backups.state.Placements;
 import io.kvorum.backups.state.TargetState;
 import io.kvorum.backups.state.WriterRecord;
 import io.kvorum.backups.storage.BackupTarget;
@@ -71,7 +70,8 @@ record BackupContext(
     /** Returns true if the default target has no volume to save, and had none at its last backup. Needs no quorum. */
     boolean isAtRest(BackupTarget target) throws IOException {
         return settings.isDefault(target)
-                && site.volumes().stream().allMatch(volume -> volume.excluded() || !SecondCopies.hasSettled(volume, server.now()))
+                && site.volumes().stream()
+                        .allMatch(volume -> volume.excluded() || !SecondCopies.hasSettled(volume, server.now()))
                 && state(target).peek().volumes().isEmpty();
     }
 

@@ -1,8 +1,5 @@
 package io.kvorum.backups;
 
-import java.util.EnumSet;
-import java.util.EnumMap;
-import java.util.Set;
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.restore.LeftDirectories;
@@ -20,11 +17,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -88,9 +88,15 @@ final class BackupHealth {
         List<String> unsaved = context.site().unsavedClaims();
         var status = new BackupStatus(
                 targets,
-                volumes.stream().map(volume -> summary(volume, states.values(), copies)).toList(),
+                volumes.stream()
+                        .map(volume -> summary(volume, states.values(), copies))
+                        .toList(),
                 unsaved.stream().limit(MAX_UNSAVED).toList());
-        addIfAny(problems, ProblemKind.VOLUME_NOT_SAVED, "Backups do not save these kinds of volume: %s.", unsaved.stream());
+        addIfAny(
+                problems,
+                ProblemKind.VOLUME_NOT_SAVED,
+                "Backups do not save these kinds of volume: %s.",
+                unsaved.stream());
         problems.addAll(dataProblems());
         problems.addAll(new TargetWarnings(context).of(context.settings().targets()));
         if (context.settings().isDrill()) {
@@ -113,7 +119,9 @@ final class BackupHealth {
         Set<String> misfits = context.placements(target).peek().misfits().keySet();
         return problemsOfDefault(
                 state,
-                volumes.stream().filter(each -> !misfits.contains(each.volume().name())).toList(),
+                volumes.stream()
+                        .filter(each -> !misfits.contains(each.volume().name()))
+                        .toList(),
                 maxAge,
                 context.settings().targets().size() == 1,
                 now);
@@ -124,13 +132,18 @@ final class BackupHealth {
      * target. Its cluster data is due only since it has had a volume.
      */
     static List<HealthProblem> problemsOfDefault(
-            TargetState state, List<LocalVolume> volumes, Optional<Duration> maxAge, boolean isOnlyTarget, Instant now) {
+            TargetState state,
+            List<LocalVolume> volumes,
+            Optional<Duration> maxAge,
+            boolean isOnlyTarget,
+            Instant now) {
         TargetState since = state.volumes().isEmpty() ? state.saved(now, Map.of()) : state;
         Predicate<HealthProblem> mayEnd = problem -> (problem.is(ProblemKind.BACKUP_FAILED)
                         && state.backup().failures() < SecondCopies.PERSISTENT)
                 || (problem.is(ProblemKind.BACKUP_TEST_FAILED) && state.test().failures() < 2);
         return problems(BackupTarget.PEERS.text(), since, volumes, maxAge, now).stream()
-                .map(problem -> isOnlyTarget && !mayEnd.test(problem) ? problem : problem.with(HealthProblem.Severity.ADVICE))
+                .map(problem ->
+                        isOnlyTarget && !mayEnd.test(problem) ? problem : problem.with(HealthProblem.Severity.ADVICE))
                 .toList();
     }
 
@@ -141,7 +154,8 @@ final class BackupHealth {
         for (LocalVolume volume : volumes) {
             copies.gapOf(volume).or(() -> copies.lackOfSpace(volume, false)).ifPresent(gap -> {
                 names.computeIfAbsent(gap.reason(), _ -> new ArrayList<>())
-                        .add(volume.volume().claimKey() + (gap.detail().isEmpty() ? "" : " (%s)".formatted(gap.detail())));
+                        .add(volume.volume().claimKey()
+                                + (gap.detail().isEmpty() ? "" : " (%s)".formatted(gap.detail())));
                 if (gap.isLasting()) {
                     lasting.add(gap.reason());
                 }
@@ -150,8 +164,12 @@ final class BackupHealth {
         return names.entrySet().stream()
                 .map(each -> new HealthProblem(
                         ProblemKind.VOLUME_BACKUP_MISSING.id(),
-                        each.getKey() == SecondCopies.Reason.OFF ? "" : each.getKey().id(),
-                        lasting.contains(each.getKey()) ? HealthProblem.Severity.WARNING : HealthProblem.Severity.ADVICE,
+                        each.getKey() == SecondCopies.Reason.OFF
+                                ? ""
+                                : each.getKey().id(),
+                        lasting.contains(each.getKey())
+                                ? HealthProblem.Severity.WARNING
+                                : HealthProblem.Severity.ADVICE,
                         each.getKey().message.formatted(firstOf(each.getValue())),
                         each.getKey().action))
                 .toList();
@@ -259,7 +277,8 @@ final class BackupHealth {
                         "", "Volumes wait for their restore: %s.".formatted(firstOf(waiting))));
     }
 
-    private static BackupStatus.Volume summary(LocalVolume volume, Collection<TargetState> states, SecondCopies copies) {
+    private static BackupStatus.Volume summary(
+            LocalVolume volume, Collection<TargetState> states, SecondCopies copies) {
         Optional<TargetState.Copy> newest = states.stream()
                 .flatMap(state ->
                         Stream.ofNullable(state.volumes().get(volume.volume().name())))
@@ -270,7 +289,7 @@ final class BackupHealth {
                 volume.node(),
                 newest.map(TargetState.Copy::time).orElse(null),
                 newest.map(TargetState.Copy::consistency).orElse(null),
-copies.gapOf(volume).map(gap -> gap.reason().id()).orElse(null));
+                copies.gapOf(volume).map(gap -> gap.reason().id()).orElse(null));
     }
 
     void register(PrometheusRegistry registry) {

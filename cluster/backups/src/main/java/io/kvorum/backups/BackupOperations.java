@@ -1,6 +1,5 @@
 package io.kvorum.backups;
 
-import io.kvorum.backups.repository.Shortages;
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.BackupManifest;
@@ -8,6 +7,7 @@ import io.kvorum.backups.repository.BackupRetention;
 import io.kvorum.backups.repository.BackupVerifier;
 import io.kvorum.backups.repository.DataPart;
 import io.kvorum.backups.repository.SavedVolume;
+import io.kvorum.backups.repository.Shortages;
 import io.kvorum.backups.state.BackupRecords;
 import io.kvorum.backups.state.TargetState;
 import io.kvorum.backups.storage.BackupTarget;
@@ -68,7 +68,7 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
             BackupManifest saved = run.save();
             outcome.backups().add(saved);
             outcome.problems().addAll(run.problems());
- new VolumePlacement(context, catalogue).record(saved);
+            new VolumePlacement(context, catalogue).record(saved);
             BackupHistory history = context.history(catalogue);
             // An on-demand backup satisfies the schedule too.
             Optional<Long> done = context.settings()
@@ -107,8 +107,11 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
 
     /** A volume that is known not to fit in the default target has a problem of its own, and a retry would not save it. */
     private List<String> failures(List<String> problems, BackupRound round) {
-        boolean areKnown = context.settings().isDefault(target) && round.shortages().found().isEmpty();
-        return problems.stream().filter(each -> !areKnown || !Shortages.isCauseOf(each)).toList();
+        boolean areKnown = context.settings().isDefault(target)
+                && round.shortages().found().isEmpty();
+        return problems.stream()
+                .filter(each -> !areKnown || !Shortages.isCauseOf(each))
+                .toList();
     }
 
     /** Lets the other targets of a round copy the volumes that this one has already. */

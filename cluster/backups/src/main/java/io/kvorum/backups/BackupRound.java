@@ -1,18 +1,18 @@
 package io.kvorum.backups;
 
-import io.kvorum.model.EnvironmentFailed;
-import java.io.IOException;
-import java.util.Objects;
-import java.util.Optional;
 import io.kvorum.backups.repository.Shortages;
 import io.kvorum.backups.storage.BackupTarget;
+import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.task.Threads;
 import io.kvorum.restic.BackupFailed;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -54,7 +54,12 @@ final class BackupRound {
         this(context, occasion, targets, isDue, new PeerSpace(context, _ -> {}).before(occasion));
     }
 
-    private BackupRound(BackupContext context, BackupOccasion occasion, List<BackupTarget> targets, Predicate<BackupTarget> isDue, Shortages shortages) {
+    private BackupRound(
+            BackupContext context,
+            BackupOccasion occasion,
+            List<BackupTarget> targets,
+            Predicate<BackupTarget> isDue,
+            Shortages shortages) {
         this.shortages = shortages;
         this.context = context;
         this.occasion = occasion;
@@ -79,7 +84,8 @@ final class BackupRound {
         Map<BackupTarget, BackupOperations.Outcome> outcomes = saveOnce(progress);
         BackupRound last = this;
         for (int repetition = 0; outcomes.containsKey(BackupTarget.PEERS); repetition++) {
-            Optional<Shortages> next = last.makeRoom(Objects.requireNonNull(outcomes.get(BackupTarget.PEERS)), progress);
+            Optional<Shortages> next =
+                    last.makeRoom(Objects.requireNonNull(outcomes.get(BackupTarget.PEERS)), progress);
             if (next.isEmpty() || repetition == MAX_REPETITIONS) {
                 break;
             }
@@ -89,7 +95,8 @@ final class BackupRound {
         return outcomes;
     }
 
-    private Optional<Shortages> makeRoom(BackupOperations.Outcome outcome, Consumer<String> progress) throws InterruptedException {
+    private Optional<Shortages> makeRoom(BackupOperations.Outcome outcome, Consumer<String> progress)
+            throws InterruptedException {
         try {
             return new PeerSpace(context, progress).after(shortages, outcome.backups());
         } catch (IOException | EnvironmentFailed e) {
@@ -98,7 +105,8 @@ final class BackupRound {
         }
     }
 
-    private Map<BackupTarget, BackupOperations.Outcome> saveOnce(Consumer<String> progress) throws InterruptedException {
+    private Map<BackupTarget, BackupOperations.Outcome> saveOnce(Consumer<String> progress)
+            throws InterruptedException {
         List<Callable<BackupOperations.Outcome>> tasks = new ArrayList<>();
         Stream.concat(targets.stream(), sources.stream())
                 .forEach(target -> tasks.add(() -> {
@@ -124,8 +132,8 @@ final class BackupRound {
     }
 
     Shortages shortages() {
-return shortages;
-}
+        return shortages;
+    }
 
     SharedCopies copies() {
         return copies;

@@ -155,7 +155,10 @@ final class BackupSchedule implements AutoCloseable {
     private boolean needsBackup(BackupTarget target, TargetState state) {
         try {
             return !context.isAtRest(target)
-                    && (isBackupDue(state, slot(now()), now()) || isFromTheFuture(target, state) || SecondCopies.of(context).isDue(target, context.site().volumes(), now()));
+                    && (isBackupDue(state, slot(now()), now())
+                            || isFromTheFuture(target, state)
+                            || SecondCopies.of(context)
+                                    .isDue(target, context.site().volumes(), now()));
         } catch (IOException e) {
             throw new BackupFailed(BackupFailed.describe(e), e);
         }

@@ -37,7 +37,7 @@ public record BackupStatus(List<Target> targets, List<Volume> volumes, List<Stri
             String node,
             @Nullable Instant time,
             @Nullable String consistency,
- @Nullable String noSecondCopy) {}
+            @Nullable String noSecondCopy) {}
 
     /** The status and its problems. */
     record Report(BackupStatus status, List<HealthProblem> problems) {}
@@ -62,8 +62,13 @@ public record BackupStatus(List<Target> targets, List<Volume> volumes, List<Stri
                                         each.path("name").asString(""),
                                         each.path("node").asString(""),
                                         StatusJson.time(each.path("time")),
-                                        StatusJson.string(each.path("consistency")), StatusJson.string(each.path("noSecondCopy")))).toList(),
- json.path("unsaved").valueStream().map(JsonNode::asString).toList());
+                                        StatusJson.string(each.path("consistency")),
+                                        StatusJson.string(each.path("noSecondCopy"))))
+                                .toList(),
+                        json.path("unsaved")
+                                .valueStream()
+                                .map(JsonNode::asString)
+                                .toList());
     }
 
     public List<String> claimsWithoutBackup() {

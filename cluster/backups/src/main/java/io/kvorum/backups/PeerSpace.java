@@ -36,12 +36,16 @@ record PeerSpace(BackupContext context, Consumer<String> progress) {
 
     /** Returns what is known before the first attempt at a backup. */
     Shortages before(BackupOccasion occasion) {
-        Map<String, Misfit> known = context.placements(BackupTarget.PEERS).read().misfits();
+        Map<String, Misfit> known =
+                context.placements(BackupTarget.PEERS).read().misfits();
         return new Shortages(
                 known,
                 known.entrySet().stream()
                         .filter(each -> occasion.slot() != BackupManifest.ON_DEMAND
-                                && !SaveRules.hasPassed(MEASURING_INTERVAL, each.getValue().measured(), context.server().now()))
+                                && !SaveRules.hasPassed(
+                                        MEASURING_INTERVAL,
+                                        each.getValue().measured(),
+                                        context.server().now()))
                         .map(Map.Entry::getKey)
                         .collect(Collectors.toSet()));
     }
@@ -69,10 +73,12 @@ record PeerSpace(BackupContext context, Consumer<String> progress) {
                 })
                 .misfits();
         // A volume fails together with the others of its pods.
-        boolean mayGain = saved.stream().flatMap(backup -> backup.volumes().stream())
+        boolean mayGain = saved.stream()
+                .flatMap(backup -> backup.volumes().stream())
                 .filter(each -> Shortages.isCauseOf(each.result().error()))
                 .map(SavedVolume::name)
-                .anyMatch(name -> !known.containsKey(name) || attempt.known(name).isEmpty());
+                .anyMatch(
+                        name -> !known.containsKey(name) || attempt.known(name).isEmpty());
         return mayGain || saved.stream().anyMatch(backup -> backup.slot() != BackupManifest.ON_DEMAND)
                 ? Optional.of(new Shortages(known, Set.copyOf(known.keySet())))
                 : Optional.empty();
@@ -92,7 +98,8 @@ record PeerSpace(BackupContext context, Consumer<String> progress) {
                 if (own.isEmpty() || share == null) {
                     continue;
                 }
-                SpaceRecovery.Gain gain = new SpaceRecovery(catalogue).gain(location, context.server().clusterId(), candidates);
+                SpaceRecovery.Gain gain = new SpaceRecovery(catalogue)
+                        .gain(location, context.server().clusterId(), candidates);
                 long most = gain.of(candidates.size());
                 long admitted = MARGIN_BYTES - share.spareBytes();
                 long missing = 0;
@@ -101,7 +108,12 @@ record PeerSpace(BackupContext context, Consumer<String> progress) {
                         admitted += each.bytes();
                         missing = Math.max(missing, admitted + each.reservedBytes());
                     } else {
-                        misfits.put(each.volume(), new Misfit(each.server(), each.bytes() + each.reservedBytes() + MARGIN_BYTES, context.server().now()));
+                        misfits.put(
+                                each.volume(),
+                                new Misfit(
+                                        each.server(),
+                                        each.bytes() + each.reservedBytes() + MARGIN_BYTES,
+                                        context.server().now()));
                     }
                 }
                 count = Math.max(count, SpaceRecovery.fewest(missing, candidates.size(), gain));
@@ -126,7 +138,8 @@ record PeerSpace(BackupContext context, Consumer<String> progress) {
                     .orElseThrow();
             var pruning = new Pruning(context, catalogue, progress);
             List<BackupManifest> candidates = pruning.expendable();
-            SpaceRecovery.Gain gain = new SpaceRecovery(catalogue).gain(own, context.server().clusterId(), candidates);
+            SpaceRecovery.Gain gain =
+                    new SpaceRecovery(catalogue).gain(own, context.server().clusterId(), candidates);
             long most = gain.of(candidates.size());
             long missing = context.targets().ownShare().toFree(most);
             if (missing == 0) {

@@ -1,7 +1,5 @@
 package io.kvorum.backups;
 
-import io.kvorum.backups.repository.SavedVolume;
-import java.util.Optional;
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.BackupManifest;
@@ -10,6 +8,7 @@ import io.kvorum.backups.repository.BackupRetention;
 import io.kvorum.backups.repository.HiddenMark;
 import io.kvorum.backups.repository.HiddenMark.Reason;
 import io.kvorum.backups.repository.PrunePlan;
+import io.kvorum.backups.repository.SavedVolume;
 import io.kvorum.backups.repository.SpaceRecovery;
 import io.kvorum.backups.state.BackupRecords;
 import io.kvorum.backups.storage.BackupTarget;
@@ -21,6 +20,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +122,8 @@ record Pruning(BackupContext context, BackupCatalogue catalogue, Consumer<String
         List<BackupManifest> line = view.history().line();
         List<BackupManifest> candidates = new ArrayList<>(view.history().managed(view.now()));
         candidates.removeIf(each -> view.needed().contains(each.name())
-                || view.history().losses().stream().anyMatch(loss -> loss.backup().equals(each.name())));
+                || view.history().losses().stream()
+                        .anyMatch(loss -> loss.backup().equals(each.name())));
         for (BackupManifest newest : line.stream().limit(1).toList()) {
             candidates.remove(newest);
             for (SavedVolume volume : newest.volumes()) {

@@ -12,17 +12,19 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Finds the volumes without a copy on another device, and the targets that can give them one before the next scheduled time. Pure.
  *
- * @param hosts the names of all servers and nodes
+ * @param hosts all servers and nodes by name, each with the host that holds the name
  * @param readyServers the servers whose Node is Ready, or that have none
  */
-record SecondCopies(List<Target> targets, Set<String> hosts, Set<String> readyServers, boolean isScheduled) {
+record SecondCopies(List<Target> targets, Map<String, String> hosts, Set<String> readyServers, boolean isScheduled) {
     /** A new volume's application gets this time to write its first data. */
     static final Duration SETTLING = Duration.ofMinutes(1);
     /** The number of attempts that outlasts the restart of a host; with the pauses between them, they take 15 minutes. */
@@ -81,7 +83,11 @@ record SecondCopies(List<Target> targets, Set<String> hosts, Set<String> readySe
     static SecondCopies of(BackupContext context) throws IOException {
         List<Target> targets = new ArrayList<>();
         for (BackupTarget target : context.settings().targets()) {
-            targets.add(new Target(target, context.state(target).peek(), context.placements(target).peek(), !context.lacksToken(target)));
+            targets.add(new Target(
+                    target,
+                    context.state(target).peek(),
+                    context.placements(target).peek(),
+                    !context.lacksToken(target)));
         }
         Set<String> ready = new TreeSet<>(context.server().serverNames().get());
         Set<String> hosts = new HashSet<>(ready);
@@ -92,7 +98,12 @@ record SecondCopies(List<Target> targets, Set<String> hosts, Set<String> readySe
                 ready.remove(node.name());
             }
         }
-        return new SecondCopies(targets, hosts, ready, !context.settings().cron().isEmpty());
+        return new SecondCopies(
+                targets,
+                hosts.stream()
+                        .collect(Collectors.toMap(name -> name, context.server().holders())),
+                ready,
+                !context.settings().cron().isEmpty());
     }
 
     static boolean hasSettled(LocalVolume volume, Instant now) {
@@ -102,20 +113,26 @@ record SecondCopies(List<Target> targets, Set<String> hosts, Set<String> readySe
     Optional<Gap> gapOf(LocalVolume volume) {
         String name = volume.volume().name();
         List<Target> apart = targets.stream()
-                .filter(each -> isApart(each, volume) && !each.placements().misfits().containsKey(name))
+                .filter(each ->
+                        isApart(each, volume) && !each.placements().misfits().containsKey(name))
                 .toList();
-        if (apart.stream().anyMatch(Target::counts) || (volume.hasCopies() && SiteInventory.nodesOf(volume).size() > 1)) {
+        if (apart.stream().anyMatch(Target::counts)
+                || (volume.hasCopies() && SiteInventory.nodesOf(volume).size() > 1)) {
             return Optional.empty();
         }
         return lackOfSpace(volume, true)
-                .or(() -> apart.stream().map(_ -> new Gap(Reason.TOKEN, "", false)).findFirst())
+                .or(() -> apart.stream()
+                        .map(_ -> new Gap(Reason.TOKEN, "", false))
+                        .findFirst())
                 .or(() -> failure(volume))
                 .or(() -> Optional.of(withoutFailure(volume)));
     }
 
     Optional<Gap> lackOfSpace(LocalVolume volume, boolean isLasting) {
         return targets.stream()
-                .flatMap(each -> Optional.ofNullable(each.placements().misfits().get(volume.volume().name())).stream())
+                .flatMap(each -> Optional.ofNullable(
+                        each.placements().misfits().get(volume.volume().name()))
+                        .stream())
                 .map(misfit -> new Gap(Reason.NO_SPACE, misfit.describe(), isLasting))
                 .findFirst();
     }
@@ -125,12 +142,16 @@ record SecondCopies(List<Target> targets, Set<String> hosts, Set<String> readySe
                 .filter(each -> !isOnSameDevice(each, volume))
                 .filter(each -> each.state().backup().failures() > 0
                         && !each.state().backup().time().isBefore(volume.created()))
-                .map(each -> new Gap(Reason.FAILING, each.target().text(), each.state().backup().failures() >= PERSISTENT))
+                .map(each -> new Gap(
+                        Reason.FAILING,
+                        each.target().text(),
+                        each.state().backup().failures() >= PERSISTENT))
                 .findFirst();
     }
 
     private Gap withoutFailure(LocalVolume volume) {
-        List<Target> same = targets.stream().filter(each -> isOnSameDevice(each, volume)).toList();
+        List<Target> same =
+                targets.stream().filter(each -> isOnSameDevice(each, volume)).toList();
         int misses = same.stream().mapToInt(each -> misses(each, volume)).max().orElse(0);
         boolean mayGetOne = isScheduled
                 && targets.stream()
@@ -146,7 +167,8 @@ record SecondCopies(List<Target> targets, Set<String> hosts, Set<String> readySe
     /** Returns true if a backup to the target could give a volume its first copy there, or move that copy to another server. */
     boolean isDue(BackupTarget wanted, List<LocalVolume> volumes, Instant now) {
         return targets.stream()
-                .filter(each -> each.target().equals(wanted) && each.state().backup().isOlderThan(MIN_INTERVAL, now))
+                .filter(each ->
+                        each.target().equals(wanted) && each.state().backup().isOlderThan(MIN_INTERVAL, now))
                 .anyMatch(each -> volumes.stream().anyMatch(volume -> isDue(each, volume, now)));
     }
 
@@ -159,7 +181,8 @@ record SecondCopies(List<Target> targets, Set<String> hosts, Set<String> readySe
             return false;
         }
         if (last.failures() > 0) { // The schedule repeats the backup for all volumes that it has tried.
-            return volume.created().isAfter(last.time().minus(SETTLING)) && volume.created().isBefore(now);
+            return volume.created().isAfter(last.time().minus(SETTLING))
+                    && volume.created().isBefore(now);
         }
         int misses = misses(target, volume);
         return !isOnSameDevice(target, volume)
@@ -177,13 +200,15 @@ record SecondCopies(List<Target> targets, Set<String> hosts, Set<String> readySe
         return target.state().volumes().containsKey(volume.volume().name())
                 && placement(target, volume)
                         .map(found -> found.isApartOn(volume.node())
-                                && (!target.target().isPeers() || hosts.contains(found.server())))
+                                && (!target.target().isPeers() || found.holder().equals(hosts.get(found.server()))))
                         .orElse(true);
     }
 
     private static boolean isOnSameDevice(Target target, LocalVolume volume) {
         return target.state().volumes().containsKey(volume.volume().name())
-                && placement(target, volume).filter(found -> !found.isApartOn(volume.node())).isPresent();
+                && placement(target, volume)
+                        .filter(found -> !found.isApartOn(volume.node()))
+                        .isPresent();
     }
 
     private static int misses(Target target, LocalVolume volume) {
@@ -191,6 +216,7 @@ record SecondCopies(List<Target> targets, Set<String> hosts, Set<String> readySe
     }
 
     private static Optional<Placements.Placement> placement(Target target, LocalVolume volume) {
-        return Optional.ofNullable(target.placements().stored().get(volume.volume().name()));
+        return Optional.ofNullable(
+                target.placements().stored().get(volume.volume().name()));
     }
 }

@@ -42,7 +42,9 @@ final class VolumePlacement {
                 : peers.stream()
                         .filter(each -> last != null && each.server().equals(last.server()))
                         .findFirst();
-        return preferred.isPresent() ? preferred.get() : catalogue.target().locationFor(nodes, entry.repository(), usable);
+        return preferred.isPresent()
+                ? preferred.get()
+                : catalogue.target().locationFor(nodes, entry.repository(), usable);
     }
 
     void record(BackupManifest backup) throws IOException {
@@ -69,7 +71,10 @@ final class VolumePlacement {
         boolean isApart = !location.server().equals(volume.node())
                 || location.device().isApartFrom(volume.volume().path());
         Placement last = before.stored().get(volume.volume().name());
-        int misses = isApart || !target.isPeers() || !site.hasOtherServer(volume) ? 0 : 1 + (last == null ? 0 : last.misses());
-        return new Placement(volume.node(), location.server(), isApart, misses);
+        int misses = isApart || !target.isPeers() || !site.hasOtherServer(volume)
+                ? 0
+                : 1 + (last == null ? 0 : last.misses());
+        return new Placement(
+                volume.node(), location.server(), context.server().holders().apply(location.server()), isApart, misses);
     }
 }

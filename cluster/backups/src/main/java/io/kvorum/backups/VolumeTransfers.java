@@ -2,7 +2,6 @@ package io.kvorum.backups;
 
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.PerNode;
-import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.SavedVolume;

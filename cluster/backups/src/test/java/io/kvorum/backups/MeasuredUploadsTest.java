@@ -63,7 +63,8 @@ class MeasuredUploadsTest {
 
     @Test
     void aSkippedMisfitIsSavedOnlyOnceThereIsSpace() throws IOException {
-        assertThatThrownBy(() -> uploads(new Shortages(misfit(2 * PACK), Set.of("a")))).hasMessageContaining("too full");
+        assertThatThrownBy(() -> uploads(new Shortages(misfit(2 * PACK), Set.of("a"))))
+                .hasMessageContaining("too full");
 
         RepositoryFiles files = uploads(new Shortages(misfit(PACK), Set.of("a")));
         write(files, "data/a", PACK);

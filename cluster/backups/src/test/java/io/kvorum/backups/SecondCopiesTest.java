@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class SecondCopiesTest {
@@ -34,7 +35,8 @@ class SecondCopiesTest {
 
     @Test
     void aSingleServerGetsAdviceAndNoFurtherBackup() {
-        SecondCopies copies = site(Set.of("h1"), stored(BackupTarget.PEERS, new Placement("h1", "h1", false, 0)));
+        SecondCopies copies =
+                site(Set.of("h1"), stored(BackupTarget.PEERS, new Placement("h1", "h1", "first", false, 0)));
 
         assertThat(problems(copies)).containsExactly("same-device ADVICE");
         assertThat(isDue(copies, LATER)).isFalse();
@@ -42,7 +44,8 @@ class SecondCopiesTest {
 
     @Test
     void theCopyMovesToANewServer() {
-        SecondCopies copies = site(Set.of("h1", "h2"), stored(BackupTarget.PEERS, new Placement("h1", "h1", false, 0)));
+        SecondCopies copies =
+                site(Set.of("h1", "h2"), stored(BackupTarget.PEERS, new Placement("h1", "h1", "first", false, 0)));
 
         assertThat(problems(copies)).containsExactly("pending ADVICE");
         assertThat(isDue(copies, LATER)).isTrue();
@@ -50,7 +53,8 @@ class SecondCopiesTest {
 
     @Test
     void aServerThatKeepsRejectingTheCopyIsAWarningWithSpacedAttempts() {
-        SecondCopies copies = site(Set.of("h1", "h2"), stored(BackupTarget.PEERS, new Placement("h1", "h1", false, 3)));
+        SecondCopies copies =
+                site(Set.of("h1", "h2"), stored(BackupTarget.PEERS, new Placement("h1", "h1", "first", false, 3)));
 
         assertThat(problems(copies)).containsExactly("same-device WARNING");
         assertThat(isDue(copies, LATER)).isFalse();
@@ -58,25 +62,32 @@ class SecondCopiesTest {
     }
 
     @Test
-    void aCopyOnAServerThatIsDownCountsButNotOneOnARemovedServer() {
-        SecondCopies.Target onPeer = stored(BackupTarget.PEERS, new Placement("h1", "h2", true, 0));
+    void aCopyOnAServerThatIsDownCountsButNotOneOnARemovedOrReplacedServer() {
+        SecondCopies.Target onPeer = stored(BackupTarget.PEERS, new Placement("h1", "h2", "first", true, 0));
 
-        assertThat(problems(new SecondCopies(List.of(onPeer), Set.of("h1", "h2"), Set.of("h1"), true))).isEmpty();
+        assertThat(problems(
+                        new SecondCopies(List.of(onPeer), Map.of("h1", "first", "h2", "first"), Set.of("h1"), true)))
+                .isEmpty();
+        assertThat(problems(new SecondCopies(
+                        List.of(onPeer), Map.of("h1", "first", "h2", "second"), Set.of("h1", "h2"), true)))
+                .containsExactly("pending ADVICE");
         assertThat(problems(site(Set.of("h1", "h3"), onPeer))).containsExactly("pending ADVICE");
         assertThat(isDue(site(Set.of("h1", "h3"), onPeer), LATER)).isTrue();
     }
 
     @Test
     void aVolumeThatMovedToItsBackupNeedsAnotherCopy() {
-        SecondCopies copies = site(Set.of("h1", "h3"), stored(BackupTarget.PEERS, new Placement("h2", "h1", true, 0)));
+        SecondCopies copies =
+                site(Set.of("h1", "h3"), stored(BackupTarget.PEERS, new Placement("h2", "h1", "first", true, 0)));
 
         assertThat(isDue(copies, LATER)).isTrue();
     }
 
     @Test
     void aDirectoryCountsOnlyOnAnotherDrive() {
-        assertThat(problems(site(Set.of("h1"), stored(USB, new Placement("h1", "h1", true, 0))))).isEmpty();
-        assertThat(problems(site(Set.of("h1"), stored(USB, new Placement("h1", "h1", false, 0)))))
+        assertThat(problems(site(Set.of("h1"), stored(USB, new Placement("h1", "h1", "first", true, 0)))))
+                .isEmpty();
+        assertThat(problems(site(Set.of("h1"), stored(USB, new Placement("h1", "h1", "first", false, 0)))))
                 .containsExactly("same-device ADVICE");
     }
 
@@ -87,7 +98,8 @@ class SecondCopiesTest {
 
         assertThat(problems(site(Set.of("h1"), peers(once, Placements.NONE)))).containsExactly("failing ADVICE");
         assertThat(problems(site(Set.of("h1"), peers(thrice, Placements.NONE)))).containsExactly("failing WARNING");
-        assertThat(isDue(site(Set.of("h1"), peers(once, Placements.NONE)), LATER)).isFalse();
+        assertThat(isDue(site(Set.of("h1"), peers(once, Placements.NONE)), LATER))
+                .isFalse();
         assertThat(ofDefault(once, true)).containsExactly("BackupFailed ADVICE");
         assertThat(ofDefault(thrice, true)).containsExactly("BackupFailed WARNING");
         assertThat(ofDefault(thrice, false)).containsExactly("BackupFailed ADVICE");
@@ -115,7 +127,11 @@ class SecondCopiesTest {
     }
 
     private static SecondCopies site(Set<String> servers, SecondCopies.Target... targets) {
-        return new SecondCopies(List.of(targets), servers, servers, true);
+        return new SecondCopies(
+                List.of(targets),
+                servers.stream().collect(Collectors.toMap(name -> name, _ -> "first")),
+                servers,
+                true);
     }
 
     private static SecondCopies.Target peers(TargetState state, Placements placements) {
@@ -140,7 +156,8 @@ class SecondCopiesTest {
     }
 
     private static List<String> ofDefault(TargetState state, boolean isOnlyTarget) {
-        return BackupHealth.problemsOfDefault(state, VOLUMES, Optional.of(Duration.ofHours(49)), isOnlyTarget, LATER).stream()
+        return BackupHealth.problemsOfDefault(state, VOLUMES, Optional.of(Duration.ofHours(49)), isOnlyTarget, LATER)
+                .stream()
                 .map((HealthProblem problem) -> problem.kind() + " " + problem.severity())
                 .toList();
     }

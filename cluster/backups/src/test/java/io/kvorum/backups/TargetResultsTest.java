@@ -18,7 +18,16 @@ class TargetResultsTest {
 
     private final List<String> progress = new ArrayList<>();
     private final TargetResults results = new TargetResults(
-            new BackupSettings(List.of(USB, BackupTarget.PEERS), true, "", BackupRetention.DEFAULT, 0, Duration.ZERO, Path.of("/"), false, false),
+            new BackupSettings(
+                    List.of(USB, BackupTarget.PEERS),
+                    true,
+                    "",
+                    BackupRetention.DEFAULT,
+                    0,
+                    Duration.ZERO,
+                    Path.of("/"),
+                    false,
+                    false),
             progress::add);
 
     @Test

@@ -157,7 +157,8 @@ record StatusText(ClusterStatus status) {
                 : String.join(
                         ", ",
                         backups.targets().stream()
-.map(target -> target.name() + " " + saved(target, backups) + (target.tokenMissing() ? " (incomplete)" : ""))
+                                .map(target -> target.name() + " " + saved(target, backups)
+                                        + (target.tokenMissing() ? " (incomplete)" : ""))
                                 .toList());
         int total = backups.volumes().size() + backups.unsaved().size();
         return total == 0
@@ -165,14 +166,24 @@ record StatusText(ClusterStatus status) {
                 : "%s; %d of %d volumes%s%s"
                         .formatted(
                                 targets,
-                                backups.volumes().size() - backups.claimsWithoutBackup().size(),
+                                backups.volumes().size()
+                                        - backups.claimsWithoutBackup().size(),
                                 total,
-                                backups.oldestVolumeBackup().map(time -> ", the oldest " + age(time)).orElse(""),
-                                backups.withoutSecondCopy() == 0 ? "" : "; %d without a copy on another device".formatted(backups.withoutSecondCopy()));
+                                backups.oldestVolumeBackup()
+                                        .map(time -> ", the oldest " + age(time))
+                                        .orElse(""),
+                                backups.withoutSecondCopy() == 0
+                                        ? ""
+                                        : "; %d without a copy on another device"
+                                                .formatted(backups.withoutSecondCopy()));
     }
 
     private String saved(BackupStatus.Target target, BackupStatus backups) {
-        return target.saved() == null && backups.volumes().isEmpty() && target.name().equals("peers") ? "(no volumes to save)" : age(target.saved());
+        return target.saved() == null
+                        && backups.volumes().isEmpty()
+                        && target.name().equals("peers")
+                ? "(no volumes to save)"
+                : age(target.saved());
     }
 
     private String datastore() {

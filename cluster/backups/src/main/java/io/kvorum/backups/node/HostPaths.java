@@ -10,12 +10,13 @@ import tools.jackson.databind.JsonNode;
 final class HostPaths {
     private static final Set<String> SPECIAL_FILES = Set.of("Socket", "CharDevice", "BlockDevice");
     /** No application keeps its data in these. */
-    private static final Pattern SYSTEM = Pattern.compile(
-            "/|.*[.]sock(et)?|/etc/(localtime|timezone|hosts|machine-id|resolv[.]conf)"
+    private static final Pattern SYSTEM =
+            Pattern.compile("/|.*[.]sock(et)?|/etc/(localtime|timezone|hosts|machine-id|resolv[.]conf)"
                     + "|/(dev|proc|sys|run|var/run|(usr/)?lib/modules|var/lib/kubelet|tmp/[.]X11-unix)(/.*)?");
     /** The agents of a node, such as log shippers and network plugins, work in these. */
-    private static final Pattern OF_NODE_AGENTS = Pattern.compile("/var(/lib)?"
-            + "|/(etc|boot|usr|lib|lib64|bin|sbin|tmp|opt/cni|var/log|var/lib/(rancher|cni|calico|cilium|containerd|docker))(/.*)?");
+    private static final Pattern OF_NODE_AGENTS = Pattern.compile(
+            "/var(/lib)?"
+                    + "|/(etc|boot|usr|lib|lib64|bin|sbin|tmp|opt/cni|var/log|var/lib/(rancher|cni|calico|cilium|containerd|docker))(/.*)?");
 
     private static final int MAX_PER_POD = 10;
     private static final int MAX_PATH_CHARS = 200;
@@ -29,14 +30,18 @@ final class HostPaths {
             return List.of();
         }
         JsonNode owner = metadata.at("/ownerReferences/0");
-        boolean isNodeAgent = List.of("DaemonSet", "Node").contains(owner.path("kind").asString(""))
-                || metadata.path("namespace").asString("").equals("kube-system");
+        boolean isNodeAgent =
+                List.of("DaemonSet", "Node").contains(owner.path("kind").asString(""))
+                        || metadata.path("namespace").asString("").equals("kube-system");
         return pod.at("/spec/volumes")
                 .valueStream()
                 .filter(volume -> volume.has("hostPath")
                         && !SPECIAL_FILES.contains(volume.at("/hostPath/type").asString(""))
                         && isWritable(pod, volume.path("name").asString("")))
-                .map(volume -> volume.at("/hostPath/path").asString("").replaceAll("/+", "/").replaceFirst("(?<=.)/$", ""))
+                .map(volume -> volume.at("/hostPath/path")
+                        .asString("")
+                        .replaceAll("/+", "/")
+                        .replaceFirst("(?<=.)/$", ""))
                 .filter(path -> !SYSTEM.matcher(path).matches()
                         && !(isNodeAgent && OF_NODE_AGENTS.matcher(path).matches()))
                 .limit(MAX_PER_POD)
@@ -44,7 +49,8 @@ final class HostPaths {
                         .formatted(
                                 metadata.path("namespace").asString(""),
                                 workload(metadata, owner),
-                                path.substring(0, Math.min(path.length(), MAX_PATH_CHARS)).replaceAll("\\p{Cc}", "?")))
+                                path.substring(0, Math.min(path.length(), MAX_PATH_CHARS))
+                                        .replaceAll("\\p{Cc}", "?")))
                 .toList();
     }
 

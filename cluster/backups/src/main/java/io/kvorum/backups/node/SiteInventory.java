@@ -76,8 +76,15 @@ public final class SiteInventory {
                 .collect(Collectors.toSet());
         Stream<String> ofClaims = list(claims).stream()
                 .filter(claim -> !claim.isExcluded() && !claim.volume().isEmpty() && !known.contains(claim.volume()))
-                .map(Claim::key).sorted();
- return Stream.concat(ofClaims, list(hostPaths).stream().flatMap(List::stream).distinct().sorted()).toList();
+                .map(Claim::key)
+                .sorted();
+        return Stream.concat(
+                        ofClaims,
+                        list(hostPaths).stream()
+                                .flatMap(List::stream)
+                                .distinct()
+                                .sorted())
+                .toList();
     }
 
     /** Returns the nodes with a copy of a replicated volume, or else the volume's own node. */

@@ -36,7 +36,8 @@ final class MeasuredUploads extends Subtree {
     private long discardedBytes;
 
     /** @throws BackupFailed if the volume is not even measured */
-    MeasuredUploads(RepositoryFiles files, SavedVolume volume, Location location, SpaceShares shares, Shortages shortages) {
+    MeasuredUploads(
+            RepositoryFiles files, SavedVolume volume, Location location, SpaceShares shares, Shortages shortages) {
         super(files, "");
         DiskShare share = Objects.requireNonNull(location.share());
         this.volume = volume;

@@ -1,12 +1,12 @@
 package io.kvorum.backups.repository;
 
-import java.util.HashMap;
 import io.kvorum.backups.storage.Location;
 import io.kvorum.restic.RepositoryFiles;
 import io.kvorum.restic.Restic;
 import io.kvorum.restic.ResticFailed;
 import io.kvorum.restic.Subtree;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

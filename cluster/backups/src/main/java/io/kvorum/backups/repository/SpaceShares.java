@@ -19,7 +19,7 @@ public final class SpaceShares {
     /** The part of all space that is kept for a party that has stored little so far. */
     private static final int SMALL_PART = 20;
 
-private static final int BLOCK_BYTES = 4096;
+    private static final int BLOCK_BYTES = 4096;
 
     private final Map<String, Long> byNode = new HashMap<>();
     private final Map<String, Long> byNamespace = new HashMap<>();
@@ -68,7 +68,9 @@ private static final int BLOCK_BYTES = 4096;
      * @throws BackupFailed if the volume is known not to fit
      */
     public RepositoryFiles limit(RepositoryFiles files, SavedVolume volume, Location location, Shortages shortages) {
-        return location.share() == null ? limit(files, volume) : new MeasuredUploads(files, volume, location, this, shortages);
+        return location.share() == null
+                ? limit(files, volume)
+                : new MeasuredUploads(files, volume, location, this, shortages);
     }
 
     synchronized boolean tryCharge(SavedVolume volume, long bytes) {
@@ -111,13 +113,15 @@ private static final int BLOCK_BYTES = 4096;
         if (used.size() < 2) {
             return 0;
         }
-        long total = freeBytes + used.values().stream().mapToLong(Long::longValue).sum();
+        long total =
+                freeBytes + used.values().stream().mapToLong(Long::longValue).sum();
         long share = total / used.size();
         return used.getOrDefault(party, 0L) + bytes <= share
                 ? 0
                 : used.entrySet().stream()
                         .filter(other -> !other.getKey().equals(party))
-                        .mapToLong(other -> Math.clamp(share - other.getValue(), 0, Math.max(other.getValue(), total / SMALL_PART)))
+                        .mapToLong(other ->
+                                Math.clamp(share - other.getValue(), 0, Math.max(other.getValue(), total / SMALL_PART)))
                         .sum();
     }
 

@@ -17,10 +17,11 @@ public record Placements(Map<String, Placement> stored, Map<String, Misfit> misf
      *
      * @param node that had the volume
      * @param server that stores the backup; empty for a bucket
+     * @param holder distinguishes the hosts that have had that server's name
      * @param isApart false if the backup is on the volume's own drive
      * @param misses the consecutive backups that stayed on that drive although another server was Ready
      */
-    public record Placement(String node, String server, boolean isApart, int misses) {
+    public record Placement(String node, String server, String holder, boolean isApart, int misses) {
         /** A restore may have moved the volume to the server that has its backup. */
         public boolean isApartOn(String currentNode) {
             return currentNode.equals(node) ? isApart : !currentNode.equals(server);

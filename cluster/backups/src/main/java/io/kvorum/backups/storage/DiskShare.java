@@ -17,7 +17,9 @@ public record DiskShare(long usedBytes, long spareBytes, long untilEvictionBytes
 
     /** Returns how many of these bytes of old backups must go; 0 if none must, or if that would not make room. */
     public long toFree(long expendableBytes) {
-        long missing = -spareBytes <= expendableBytes ? -spareBytes : -untilEvictionBytes <= expendableBytes && untilEvictionBytes < 0 ? expendableBytes : 0;
+        long missing = -spareBytes <= expendableBytes
+                ? -spareBytes
+                : -untilEvictionBytes <= expendableBytes && untilEvictionBytes < 0 ? expendableBytes : 0;
         return Math.max(0, missing);
     }
 

@@ -14,7 +14,8 @@ class DiskShareTest {
     @Test
     void onlyTheDefaultTargetIsLimitedToAQuarter() {
         assertThat(DEFAULT.apply(20 * GIB, 70 * GIB, DISK).spareBytes()).isEqualTo(5 * GIB);
-        assertThat(DiskShare.Rules.CONFIGURED.apply(40 * GIB, 50 * GIB, DISK).spareBytes()).isGreaterThan(42 * GIB);
+        assertThat(DiskShare.Rules.CONFIGURED.apply(40 * GIB, 50 * GIB, DISK).spareBytes())
+                .isGreaterThan(42 * GIB);
     }
 
     @Test
@@ -45,9 +46,12 @@ class DiskShareTest {
             long disk = random.nextLong(GIB, 500 * GIB);
             long free = random.nextLong(disk);
             long used = random.nextLong(disk - free);
-            var thresholds = new DiskThresholds(random.nextLong(disk / 4), random.nextDouble(0.3), random.nextDouble(0.5));
+            var thresholds =
+                    new DiskThresholds(random.nextLong(disk / 4), random.nextDouble(0.3), random.nextDouble(0.5));
 
-            long spare = new DiskShare.Rules(thresholds, true).apply(used, free, disk).spareBytes();
+            long spare = new DiskShare.Rules(thresholds, true)
+                    .apply(used, free, disk)
+                    .spareBytes();
 
             assertThat(used + spare).isLessThanOrEqualTo(disk / 4);
             assertThat(free - spare).isGreaterThanOrEqualTo(thresholds.eviction(disk) + (256 << 20));

@@ -164,8 +164,8 @@ class BackupBenchmark {
     record Sample(long nanos, long extraBytes, String output) {}
 
     private Sample sample(String name, String command) throws Exception {
-return sample(table, name, command);
-}
+        return sample(table, name, command);
+    }
 
     private Sample sample(ResultTable results, String name, String command) throws Exception {
         site.run("sync -f " + BackupSite.DATA);

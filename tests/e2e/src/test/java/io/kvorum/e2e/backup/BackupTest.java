@@ -82,7 +82,8 @@ class BackupTest {
         assertThat(site.run("k3s backup verify")).contains("is intact");
         assertThat(site.attempt("h1", "k3s doctor").out())
                 .contains("a file was written, read, listed and deleted in each target");
-        assertThat(site.run("k3s backup list --backup-target peers")).contains(saved.at("/backups/0/name").asString());
+        assertThat(site.run("k3s backup list --backup-target peers"))
+                .contains(saved.at("/backups/0/name").asString());
         assertThat(site.run("k3s status || true")).doesNotContain("another device");
     }
 

@@ -41,7 +41,8 @@ final class DefaultBackupCost {
         site.cluster.start(OFF, List.of("--backup-disable-default"));
         HOSTS.forEach(site.cluster::awaitReady);
         table.remark("`./dev bench backup --only default`; see the [method](../README.md#backups).\n");
-        table.remark("| at rest | backups | CPU per minute | disk writes per minute | memory | threads |\n|---|---|---|---|---|---|");
+        table.remark(
+                "| at rest | backups | CPU per minute | disk writes per minute | memory | threads |\n|---|---|---|---|---|---|");
         atRest("no volume");
         site.run("test ! -e " + BackupSite.DATA + "/server/backup");
         for (String host : HOSTS.reversed()) {

@@ -39,7 +39,8 @@ class DefaultBackupsTest {
     @Test
     @Order(2)
     void aNewVolumeIsSavedToTheOwnDiskAndNamed() {
-        site.startPod("till", "h1", "busybox:1", "[ -e /data/sale ] || echo first >/data/sale; sleep 99999", "data", "media");
+        site.startPod(
+                "till", "h1", "busybox:1", "[ -e /data/sale ] || echo first >/data/sale; sleep 99999", "data", "media");
 
         site.awaitOutput("k3s status", "their backups are on their own disk: default/till-data");
 
@@ -67,7 +68,8 @@ class DefaultBackupsTest {
     @Order(4)
     void theOldestBackupsGiveWayWithinTheShare() {
         for (int i = 0; i < 4; i++) {
-            site.run("head -c 70M /dev/urandom >$(echo %s)/film; k3s backup save --name film%d".formatted(site.directory("till-media"), i));
+            site.run("head -c 70M /dev/urandom >$(echo %s)/film; k3s backup save --name film%d"
+                    .formatted(site.directory("till-media"), i));
 
             assertThat(usedMibibytes()).isLessThan(DISK_MIBIBYTES / 4);
         }
@@ -77,7 +79,9 @@ class DefaultBackupsTest {
     @Test
     @Order(5)
     void theyAlsoGiveWayToOtherFiles() {
-        site.on("h2", "fallocate -l $(($(df -m --output=avail %1$s | tail -n 1) - 250))M %1$s/other".formatted(BACKUPS));
+        site.on(
+                "h2",
+                "fallocate -l $(($(df -m --output=avail %1$s | tail -n 1) - 250))M %1$s/other".formatted(BACKUPS));
 
         site.await("h1", "k3s backup list >/run/list; ! grep film1 /run/list");
 
@@ -88,7 +92,8 @@ class DefaultBackupsTest {
     @Test
     @Order(6)
     void aVolumeThatDoesNotFitIsNamedAndStopsNoOther() {
-        site.run("head -c 300M /dev/urandom >$(echo %s)/film; kubectl exec till -- sh -c 'echo third >/data/sale'".formatted(site.directory("till-media")));
+        site.run("head -c 300M /dev/urandom >$(echo %s)/film; kubectl exec till -- sh -c 'echo third >/data/sale'"
+                .formatted(site.directory("till-media")));
 
         assertThat(site.failure("k3s backup save")).contains("default/till-media needs at least");
 

@@ -118,7 +118,8 @@ public final class Checks {
                                         UrlHost.of(local.host().address()),
                                         server.url().getPort())),
                 notingUnreachableServers(HostChecks.snapshots(without(reachable(facts.hosts()), "witness"))),
-                problems.check("backups", "every local-path volume has a backup or waits for its first, and backups succeed"),
+                problems.check(
+                        "backups", "every local-path volume has a backup or waits for its first, and backups succeed"),
                 TargetCheck.judge(local.name(), facts.targets()),
                 problems.check("volumes", "no replicated volume lacks a current copy"),
                 WebhookCheck.judge(local.name(), facts.webhooks()),

@@ -31,9 +31,8 @@ record StatusProblems(String self, Fact<List<HealthProblem>> problems, List<Heal
     /** The checks that measure whether a node is running and reachable. */
     private static final Set<String> REACHABILITY = Set.of("service", "nodes", "ports", "mtu", "pod-network");
     /** Advice that is a finding, because data or alerts are at risk. */
-    private static final List<ProblemKind> FAILING_ADVICE = List.of(
-            ProblemKind.NOTIFICATIONS_UNDELIVERED,
-            ProblemKind.CNI_CONFIGURATION_FOREIGN);
+    private static final List<ProblemKind> FAILING_ADVICE =
+            List.of(ProblemKind.NOTIFICATIONS_UNDELIVERED, ProblemKind.CNI_CONFIGURATION_FOREIGN);
 
     static StatusProblems ofServer(String self, Fact<JsonNode> status) {
         return new StatusProblems(
@@ -112,7 +111,8 @@ record StatusProblems(String self, Fact<List<HealthProblem>> problems, List<Heal
     private static boolean fails(HealthProblem problem) {
         return problem.severity() != HealthProblem.Severity.ADVICE
                 // Without an object, backups are off.
-                || (problem.is(ProblemKind.VOLUME_BACKUP_MISSING) && problem.object().isEmpty())
+                || (problem.is(ProblemKind.VOLUME_BACKUP_MISSING)
+                        && problem.object().isEmpty())
                 || FAILING_ADVICE.stream().anyMatch(problem::is);
     }
 
