@@ -32,6 +32,8 @@ class OneServerTest {
 
     private static OneServer server;
 
+    private static final String TILL_SETTINGS = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: till}\n";
+
     @BeforeAll
     static void start() throws IOException {
         Path manifests = Files.createDirectories(lab.path("h1", "/var/lib/rancher/k3s/server/manifests"));
@@ -48,6 +50,12 @@ class OneServerTest {
                 apiVersion: monitoring.coreos.com/v1
                 kind: ServiceMonitor
                 metadata: {name: nobody}
+                """);
+        Files.writeString(manifests.resolve("till.yaml"), TILL_SETTINGS + """
+                ---
+                apiVersion: v1
+                kind: Secret
+                metadata: {name: till}
                 """);
         server = OneServer.start(lab);
     }
@@ -91,6 +99,25 @@ class OneServerTest {
                 Duration.ofSeconds(20),
                 () -> server.kubectl("describe", "addon", "-n", "kube-system")
                         .contains("this cluster has no kind \"ServiceMonitor\""));
+    }
+
+    @Test
+    void anInterruptedCopyOfAManifestDeletesNoSecret() throws IOException {
+        Await.until(
+                "the manifest is applied",
+                Duration.ofSeconds(30),
+                () -> server.tryKubectl("describe", "addon", "till", "-n", "kube-system")
+                        .out()
+                        .contains("AppliedManifest"));
+
+        Files.writeString(lab.path("h1", "/var/lib/rancher/k3s/server/manifests/till.yaml"), TILL_SETTINGS);
+
+        Await.until(
+                "an Event reports the wait",
+                Duration.ofSeconds(60),
+                () -> server.kubectl("describe", "addon", "till", "-n", "kube-system")
+                        .contains("Secret till is kept"));
+        server.kubectl("get", "secret", "till");
     }
 
     @Test
