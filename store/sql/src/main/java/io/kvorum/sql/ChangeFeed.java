@@ -2,6 +2,7 @@ package io.kvorum.sql;
 
 import io.kvorum.model.KeyRange;
 import io.kvorum.mvcc.Event;
+import io.kvorum.sql.dialect.NotThePrimary;
 import io.kvorum.sql.table.KineTable;
 import io.kvorum.sql.table.ReaderPool;
 import io.kvorum.sql.table.Row;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +39,8 @@ final class ChangeFeed {
 
     private volatile @Nullable Consumer<SeenChange> listener;
 
-    /** True if the table was found to be behind what this server has seen. */
-    private volatile boolean sawLess;
+    /** True from a poll that did not find what this server has seen, until one does. */
+    private volatile boolean isInDoubt;
 
     private volatile long newest;
     /** The compaction revision; never greater than {@link #newest}. */
@@ -69,15 +71,18 @@ final class ChangeFeed {
         this.listener = listener;
     }
 
-    /** Returns true if the last poll found an older revision than this server had already seen. */
-    boolean sawLess() {
-        return sawLess;
+    /** Returns true if the database may have lost changes that this server has seen, which only the writer can establish. */
+    boolean isInDoubt() {
+        return isInDoubt;
     }
 
-    /** Reads rows of old revisions. Another server may have deleted some, so check {@link #compacted()} afterwards. */
-    <T> T readHistory(ReaderPool.Look<T> look) {
+    /** Reads rows up to a revision that this server has seen. Another server may have deleted some, so check {@link #compacted()} afterwards. */
+    <T> T readHistory(long upTo, ReaderPool.Look<T> look) {
         record Found<A>(A answer, long compacted) {}
-        Found<T> found = database.read(table -> new Found<>(look.at(table), table.compacted()));
+        Found<T> found = database.read(table -> {
+            table.requireRevision(upTo);
+            return new Found<>(look.at(table), table.position(upTo).compacted());
+        });
         if (found.compacted() > compacted) {
             lookForNews();
         }
@@ -148,13 +153,17 @@ final class ChangeFeed {
     }
 
     private void look() {
-        record Marks(long newest, long compacted) {}
-        Marks marks = database.read(table -> new Marks(table.newest(), table.compacted()));
+        KineTable.Position position = database.read(table -> {
+            KineTable.Position found = table.position(newest);
+            if (found.isReadOnly()) {
+                throw NotThePrimary.readOnly();
+            }
+            return found;
+        });
         // a write must not be visible before it is durable
         database.sync();
-        sawLess = marks.newest() < newest;
-        learnCompacted(marks.compacted());
-        readOn(marks.newest());
+        learnCompacted(position.compacted());
+        readOn(position.newest());
     }
 
     /** Skips compacted history that this server has not seen. Watchers that need it fail as compacted. */
@@ -163,29 +172,54 @@ final class ChangeFeed {
         newest = Math.max(newest, upTo);
         compacted = Math.max(compacted, upTo);
         if (isBehind) {
+            isInDoubt = false;
             watches.publish(List.of(), List.of(), upTo);
         }
     }
 
+    /** Advances only to rows that it has read, and past missing IDs only if no row was deleted or is still to arrive there. */
     private void readOn(long upTo) {
         while (newest < upTo) {
-            long behind = newest;
-            KineTable.Changes changes = database.read(table -> table.changes(behind, upTo, ROWS_AT_A_TIME));
-            List<Integer> ends = new ArrayList<>();
-            for (int end = 1; end <= changes.rows().size(); end++) {
-                ends.add(end);
+            Next next = database.read(table -> next(table, upTo));
+            isInDoubt = false;
+            if (next.compacted() > newest) {
+                learnCompacted(next.compacted());
+            } else {
+                List<Row> rows = next.changes().rows();
+                newest = next.changes().upTo();
+                remember(rows);
+                watches.publish(
+                        rows, IntStream.rangeClosed(1, rows.size()).boxed().toList(), newest);
             }
-            newest = changes.upTo();
-            remember(changes.rows());
-            watches.publish(changes.rows(), ends, newest);
         }
+    }
+
+    private record Next(KineTable.Changes changes, long compacted) {}
+
+    private Next next(KineTable table, long upTo) throws SQLException {
+        table.requireRevision(upTo);
+        KineTable.Changes changes = table.changes(newest, upTo, ROWS_AT_A_TIME);
+        boolean hasGaps = changes.count() < changes.upTo() - newest;
+        // The address may now lead to a promoted replica, in which other servers have reused the revisions that it
+        // missed.
+        SeenChange seen = lastSeen().orElse(null);
+        boolean continues = seen == null || !seen.isMissing(table, compacted);
+        if (continues && !hasGaps) {
+            return new Next(changes, compacted);
+        }
+        long deletedUpTo = table.position(upTo).compacted();
+        if (!continues && seen != null && seen.isMissing(table, deletedUpTo)) {
+            isInDoubt = true;
+            throw NotThePrimary.lacking(seen.revision());
+        }
+        return new Next(changes, deletedUpTo);
     }
 
     /** The history that lagging watchers read from the table. */
     private final class TableHistory implements Watches.History {
         @Override
         public RecentEvents.Stretch read(KeyRange range, long behind, long upTo) {
-            return readHistory(table -> stretch(table, range, behind, upTo));
+            return readHistory(upTo, table -> stretch(table, range, behind, upTo));
         }
 
         @Override

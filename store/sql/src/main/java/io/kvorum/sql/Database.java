@@ -47,6 +47,11 @@ final class Database implements AutoCloseable {
         }
     }
 
+    /** Makes later reads use new connections, because the address may now lead to another server. */
+    void closeReaders() {
+        readers.renew();
+    }
+
     /** The exception for a request that had no effect. */
     StoreException rejection(SQLException e) {
         unansweredSince = null;

@@ -77,7 +77,7 @@ public final class SqlStore implements Store {
                 new AlarmReset(writer, settings.quotaBytes(), clock),
                 writer,
                 election);
-        changeTail = new ChangeTail(dialect, feed, writer);
+        changeTail = new ChangeTail(dialect, feed);
     }
 
     /**
@@ -241,7 +241,7 @@ public final class SqlStore implements Store {
             }
             rejectCompacted(asked);
             // rows up to a revision never change until it is compacted, so several statements see the same state
-            T result = feed.readHistory(table -> query.at(table, at.value()));
+            T result = feed.readHistory(at.value(), table -> query.at(table, at.value()));
             rejectCompacted(asked);
             if (at.value() >= feed.compacted()) {
                 return new Read<>(now, result);

@@ -226,6 +226,7 @@ final class Writer implements AutoCloseable {
             // immediately
             table = now;
             hasReconnected = true;
+            database.closeReaders();
             now.connection().setAutoCommit(false);
         }
         return now;
@@ -246,7 +247,7 @@ final class Writer implements AutoCloseable {
             tellAll(group, new StoreException.Stopped(stop.reason()));
             return;
         }
-        if (dialect.isShared() && (hasReconnected || turn.newest() < feed.newest())) {
+        if (dialect.isShared() && (hasReconnected || feed.isInDoubt() || turn.newest() < feed.newest())) {
             skipLostRevisions(turn);
         }
         for (PendingWrite<?> waiting : group) {
@@ -269,9 +270,14 @@ final class Writer implements AutoCloseable {
         }
     }
 
-    /** Skips the revisions that a restored database has lost, before any client's write can reuse one of them. */
+    /**
+     * Skips the revisions that a restored database has lost, before any client's write can reuse one of them. Election steps are writes,
+     * so an idle server does this within a second too.
+     */
     private void skipLostRevisions(BatchTransaction turn) throws SQLException {
-        Optional<SeenChange> seen = feed.lastSeen();
+        // Any checksum shows that a revision beyond the table's newest is missing.
+        Optional<SeenChange> seen =
+                turn.newest() < feed.newest() ? Optional.of(new SeenChange(feed.newest(), 0)) : feed.lastSeen();
         if (seen.isPresent()) {
             new RevisionBump(seen.get()).in(turn);
         }

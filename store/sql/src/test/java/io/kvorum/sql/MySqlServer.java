@@ -9,10 +9,15 @@ import io.kvorum.sql.endpoint.Endpoint;
 import io.kvorum.sql.endpoint.TlsFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** Debian's MariaDB, or the MySQL that {@code KVORUM_TEST_MYSQLD} names. Each test uses its own database. */
 final class MySqlServer implements DatabaseServer {
@@ -21,11 +26,13 @@ final class MySqlServer implements DatabaseServer {
 
     private final DatabaseProcess process = new DatabaseProcess("mysql");
     private final Path program;
+    private final List<String> options;
     private final ClientKeys keys;
     private final LeafFiles certificate;
     private int databases;
 
-    private MySqlServer(Path program) {
+    private MySqlServer(Path program, List<String> options) {
+        this.options = options;
         this.program = program;
         keys = ClientKeys.in(process.directory().resolve("keys"));
         certificate = process.certificate(keys.authority());
@@ -49,18 +56,18 @@ final class MySqlServer implements DatabaseServer {
     }
 
     /** Skips the test if the server is not installed. */
-    static MySqlServer started() {
+    static MySqlServer started(String... options) {
         String own = System.getenv("KVORUM_TEST_MYSQLD");
         Path program = own == null ? MARIADB : Path.of(own);
         assumeTrue(
                 Files.isExecutable(program),
                 "no MariaDB on this machine: apt-get install mariadb-server-core mariadb-client-core");
-        return new MySqlServer(program);
+        return new MySqlServer(program, List.of(options));
     }
 
     @Override
     public void start() {
-        process.start(
+        Stream<String> command = Stream.of(
                 program.toString(),
                 "--no-defaults",
                 "--datadir=" + data(),
@@ -72,6 +79,7 @@ final class MySqlServer implements DatabaseServer {
                 "--ssl-key=" + certificate.keyFile(),
                 "--ssl-ca=" + process.directory().resolve("authority"),
                 "--pid-file=" + process.directory().resolve("pid"));
+        process.start(Stream.concat(command, options.stream()).toArray(String[]::new));
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         MySqlDialect dialect = new MySqlDialect(datastore("root", "mysql"));
         while (true) {
@@ -83,6 +91,25 @@ final class MySqlServer implements DatabaseServer {
                     throw new AssertionError("the database server does not start: " + process.log(), e);
                 }
                 LockSupport.parkNanos(50_000_000);
+            }
+        }
+    }
+
+    int port() {
+        return process.port();
+    }
+
+    /** Runs a statement, and returns the first value of a SELECT. */
+    String query(String sql) throws SQLException {
+        try (var dialect = new MySqlDialect(datastore("root", "mysql"));
+                Connection connection = dialect.connect();
+                Statement statement = connection.createStatement()) {
+            if (!sql.startsWith("SELECT")) {
+                statement.execute(sql);
+                return "";
+            }
+            try (ResultSet rows = statement.executeQuery(sql)) {
+                return rows.next() ? rows.getString(1) : "";
             }
         }
     }

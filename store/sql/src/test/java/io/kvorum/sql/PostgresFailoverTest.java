@@ -1,5 +1,6 @@
 package io.kvorum.sql;
 
+import static io.kvorum.sql.Switchover.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,14 +11,7 @@ import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.store.WatchStream;
 import io.kvorum.store.testing.StoreCalls;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
-import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +52,7 @@ class PostgresFailoverTest {
     void writesAndWatchesContinueOnThePromotedReplica() throws Exception {
         try (WatchStream watch = calls.watch("a", 0)) {
             long before = calls.put("a", "1").value();
-            awaitReplication();
+            replica.awaitReplicationFrom(primary);
             primary.kill();
             await(() -> !writes("b"));
             assertThatThrownBy(() -> calls.get("a"))
@@ -76,7 +70,7 @@ class PostgresFailoverTest {
     @Test
     void revisionsThatALaggingReplicaMissedAreNotReused() throws Exception {
         calls.put("a", "replicated");
-        awaitReplication();
+        replica.awaitReplicationFrom(primary);
         replica.kill();
         calls.put("a", "lost");
         long lost = calls.put("a", "lost too").value();
@@ -90,35 +84,12 @@ class PostgresFailoverTest {
         assertThat(calls.put("c", "1").value()).isGreaterThan(lost + 2);
     }
 
-    private void awaitReplication() throws Exception {
-        String position = query(primary, "SELECT pg_current_wal_lsn()");
-        await(() -> query(replica, "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(position))
-                .equals("t"));
-    }
-
-    private static String query(PostgresServer server, String sql) throws SQLException {
-        try (Connection connection = server.connect();
-                Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(sql)) {
-            rows.next();
-            return rows.getString(1);
-        }
-    }
-
     private boolean writes(String key) {
         try {
             calls.put(key, "1");
             return true;
         } catch (StoreException e) {
             return false;
-        }
-    }
-
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.call()) {
-            assertThat(System.nanoTime() - deadline).isNegative();
-            LockSupport.parkNanos(20_000_000);
         }
     }
 }

@@ -96,7 +96,7 @@ class PostgresParametersTest {
                 .isInstanceOf(OperatorError.class);
 
         run(dialect("postgres"), "ALTER DATABASE \"primary\" SET default_transaction_read_only = on");
-        assertThatThrownBy(() -> dialect("primary?application_name=other").connect())
+        assertThatThrownBy(() -> dialect("primary?application_name=other").prepare())
                 .hasMessageContaining("primary");
     }
 

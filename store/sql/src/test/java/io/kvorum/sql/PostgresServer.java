@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -61,6 +62,26 @@ final class PostgresServer implements DatabaseServer {
 
     void promote() {
         run("pg_ctl", "-D", data(), "promote");
+    }
+
+    void awaitReplicationFrom(PostgresServer primary) throws Exception {
+        String isDone =
+                "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(primary.query("SELECT pg_current_wal_lsn()"));
+        Switchover.await(() -> query(isDone).equals("t"));
+    }
+
+    /** Runs a statement, and returns the first value of its result. */
+    String query(String sql) throws SQLException {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement()) {
+            return statement.execute(sql) && statement.getResultSet().next()
+                    ? statement.getResultSet().getString(1)
+                    : "";
+        }
+    }
+
+    int port() {
+        return process.port();
     }
 
     String address() {
@@ -157,8 +178,12 @@ final class PostgresServer implements DatabaseServer {
     }
 
     Datastore.PostgreSql datastore(String database) {
+        return at(port(), database);
+    }
+
+    static Datastore.PostgreSql at(int port, String database) {
         return new Datastore.PostgreSql(
-                new Endpoint("postgres://postgres@" + address() + "/" + database), new TlsFiles(null, null, null));
+                new Endpoint("postgres://postgres@127.0.0.1:" + port + "/" + database), new TlsFiles(null, null, null));
     }
 
     /** The client's certificate, key and CA. */

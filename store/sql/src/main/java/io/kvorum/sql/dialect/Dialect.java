@@ -29,6 +29,11 @@ public interface Dialect extends AutoCloseable {
     /** Starts a transaction that holds the write lock across all servers. Rows get consecutive IDs in it, so there are no gaps. */
     void beginWriting(Connection connection) throws SQLException;
 
+    /** Returns an SQL expression that is not 0 on a server that does not accept writes, and so may lack the newest ones. */
+    default String isReadOnly() {
+        return "0";
+    }
+
     /** Runs before the commit of a transaction that added rows. {@code newest} is the ID of the last row. */
     default void added(Connection connection, long newest) throws SQLException {}
 
@@ -57,9 +62,10 @@ public interface Dialect extends AutoCloseable {
 
     /**
      * Waits until other servers may have added rows, or until the timeout. Called only for a shared database, on a dedicated connection.
+     * Without notifications, the table is polled ten times per second.
      */
     default void awaitChanges(Connection connection, Duration atMost) throws SQLException, InterruptedException {
-        Thread.sleep(atMost);
+        Thread.sleep(Math.min(atMost.toMillis(), 100));
     }
 
     /**

@@ -9,7 +9,10 @@ import io.kvorum.pki.Trust;
 import io.kvorum.sql.endpoint.Datastore;
 import io.kvorum.sql.endpoint.TlsFiles;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.r2dbc.spi.IsolationLevel;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -20,17 +23,23 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.mariadb.r2dbc.MariadbConnectionConfiguration;
 import org.mariadb.r2dbc.MariadbConnectionFactory;
 import org.mariadb.r2dbc.SslMode;
+import org.mariadb.r2dbc.api.MariadbConnection;
+import org.mariadb.r2dbc.client.SimpleClient;
+import org.mariadb.r2dbc.message.flow.AuthenticationFlow;
+import org.mariadb.r2dbc.util.HostAddress;
+import reactor.core.publisher.Mono;
+import reactor.netty.resources.ConnectionProvider;
 
 /** MySQL 8.0, MariaDB 10.6 and later. Writers lock a row, and changes are polled ten times per second. */
 public final class MySqlDialect implements Dialect {
     /** The timeout of schema changes. It is long because migrating a large table of an earlier K3s release rewrites the table. */
     private static final Duration SCHEMA_LIMIT = Duration.ofHours(1);
 
-    private static final long LOOK_EVERY_MILLIS = 100;
     private static final int DATABASE_MISSING = 1049;
     private static final Set<Integer> FULL = Set.of(3, 1021, 1041, 1114);
     private static final Set<Integer> DAMAGED = Set.of(1034, 1035, 1194, 1195, 1712);
@@ -97,12 +106,13 @@ public final class MySqlDialect implements Dialect {
 
     private Connection connectOrCreate() throws SQLException {
         try {
-            return connect(address.database(), SCHEMA_LIMIT);
+            return connectToPrimary(address.database(), SCHEMA_LIMIT);
         } catch (SQLException e) {
             if (e.getErrorCode() != DATABASE_MISSING && !MySqlConnection.isLoginRejected(e)) {
                 throw e;
             }
-            try (Connection connection = connect(null, address.timeouts().call());
+            try (Connection connection =
+                            connectToPrimary(null, address.timeouts().call());
                     Statement statement = connection.createStatement()) {
                 statement.execute(
                         "CREATE DATABASE IF NOT EXISTS `" + address.database().replace("`", "``") + "`");
@@ -110,7 +120,21 @@ public final class MySqlDialect implements Dialect {
                 // Without the SQL state of a broken connection, a rejected account stops the startup.
                 throw MySqlConnection.isLoginRejected(again) ? new SQLException(again.getMessage(), again) : again;
             }
-            return connect(address.database(), SCHEMA_LIMIT);
+            return connectToPrimary(address.database(), SCHEMA_LIMIT);
+        }
+    }
+
+    /** A read-only server would accept an administrator's changes, which its primary never gets. */
+    private Connection connectToPrimary(@Nullable String database, Duration limit) throws SQLException {
+        Connection connection = connect(database, limit);
+        try (Statement statement = connection.createStatement()) {
+            if (number(statement, "SELECT " + isReadOnly()) != 0) {
+                throw NotThePrimary.readOnly();
+            }
+            return connection;
+        } catch (SQLException e) {
+            connection.close();
+            throw e;
         }
     }
 
@@ -141,7 +165,7 @@ public final class MySqlDialect implements Dialect {
 
     private Connection connect(@Nullable String database, Duration limit) throws SQLException {
         Connection connection = MySqlConnection.open(
-                new MariadbConnectionFactory(configuration(database)).create(),
+                connecting(configuration(database)),
                 address.timeouts().connect().plus(address.timeouts().call()),
                 limit);
         try (Statement statement = connection.createStatement()) {
@@ -156,6 +180,24 @@ public final class MySqlDialect implements Dialect {
             connection.close();
             throw e;
         }
+    }
+
+    /** Uses the host's resolver. The driver has its own, which ignores nsswitch.conf and falls back to public name servers. */
+    private Mono<MariadbConnection> connecting(MariadbConnectionConfiguration settings) {
+        if (!address.socket().isEmpty()) {
+            return new MariadbConnectionFactory(settings).create();
+        }
+        var resolved = new InetSocketAddress(address.host(), address.port());
+        if (resolved.isUnresolved()) {
+            return Mono.error(new UnknownHostException("cannot resolve " + address.host()));
+        }
+        var named = new HostAddress(address.host(), address.port());
+        return SimpleClient.connect(ConnectionProvider.newConnection(), resolved, named, settings, new ReentrantLock())
+                .delayUntil(client -> AuthenticationFlow.exchange(client, settings, named))
+                .doOnNext(client -> client.getContext().setInitialized())
+                .delayUntil(client -> MariadbConnectionFactory.setSessionVariables(settings, client))
+                .map(client ->
+                        new org.mariadb.r2dbc.MariadbConnection(client, IsolationLevel.READ_COMMITTED, settings));
     }
 
     private MariadbConnectionConfiguration configuration(@Nullable String database) {
@@ -224,13 +266,22 @@ public final class MySqlDialect implements Dialect {
     @Override
     public void beginWriting(Connection connection) throws SQLException {
         connection.setAutoCommit(false);
-        try (PreparedStatement statement =
-                        connection.prepareStatement("SELECT id FROM kvorum_writer WHERE id = 1 FOR UPDATE");
+        try (PreparedStatement statement = connection.prepareStatement(
+                        "SELECT " + isReadOnly() + " FROM kvorum_writer WHERE id = 1 FOR UPDATE");
                 ResultSet row = statement.executeQuery()) {
             if (!row.next()) {
                 throw new SQLException("the row of the table kvorum_writer is missing; restart this server");
             }
+            if (row.getLong(1) != 0) {
+                throw NotThePrimary.readOnly();
+            }
         }
+    }
+
+    /** The text form also covers versions in which the variable is an enumeration. */
+    @Override
+    public String isReadOnly() {
+        return "CONCAT(@@global.read_only) NOT IN ('0', 'OFF') OR CONCAT(@@global.innodb_read_only) NOT IN ('0', 'OFF')";
     }
 
     @Override
@@ -264,11 +315,6 @@ public final class MySqlDialect implements Dialect {
     @Override
     public boolean isShared() {
         return true;
-    }
-
-    @Override
-    public void awaitChanges(Connection connection, Duration atMost) throws InterruptedException {
-        Thread.sleep(Math.min(atMost.toMillis(), LOOK_EVERY_MILLIS));
     }
 
     @Override

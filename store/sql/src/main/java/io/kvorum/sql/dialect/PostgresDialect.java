@@ -31,19 +31,27 @@ public final class PostgresDialect implements Dialect {
 
     private static final String CHANNEL = "kvorum";
     /**
-     * The session settings. With them, a Kvorum server that failed during a transaction blocks other writers for seconds, instead of the
-     * two hours of the default TCP keepalive. Commits are durable, and each statement sees the commits of the previous writer.
+     * The settings of a session or, with the argument true, of a transaction. With them, a Kvorum server that failed during a transaction
+     * blocks other writers for seconds, instead of the two hours of the default TCP keepalive. Commits are durable.
      */
-    private static final String SESSION = """
-            SET lock_timeout = '8s';
-            SET statement_timeout = '50s';
-            SET idle_in_transaction_session_timeout = '10s';
-            SET tcp_keepalives_idle = 5;
-            SET tcp_keepalives_interval = 3;
-            SET tcp_keepalives_count = 3;
-            SET default_transaction_isolation = 'read committed';
-            SELECT set_config('synchronous_commit', 'on', false) WHERE current_setting('synchronous_commit') = 'off'
+    private static final String SETTINGS = """
+            SELECT set_config('lock_timeout', '8s', %1$b), set_config('statement_timeout', '50s', %1$b),
+              set_config('idle_in_transaction_session_timeout', '10s', %1$b),
+              set_config('tcp_keepalives_idle', '5', %1$b), set_config('tcp_keepalives_interval', '3', %1$b),
+              set_config('tcp_keepalives_count', '3', %1$b),
+              set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), %1$b);
             """;
+
+    /** Each statement sees the commits of the previous writer. */
+    private static final String SESSION =
+            SETTINGS.formatted(false) + "SET default_transaction_isolation = 'read committed'";
+
+    private static final String IS_READ_ONLY = "current_setting('transaction_read_only')::boolean::int";
+    private static final String LOCK = "SELECT " + IS_READ_ONLY + " AS is_read_only, pg_advisory_xact_lock(?)";
+
+    /** A pooler may run each transaction in another session. */
+    private static final String LOCK_IF_POOLED =
+            "SET TRANSACTION ISOLATION LEVEL READ COMMITTED;" + SETTINGS.formatted(true) + LOCK;
 
     /**
      * Creates kine's table, or migrates a table of an earlier K3s release, which has 32-bit IDs and a locale-specific collation. K3s can
@@ -84,6 +92,8 @@ public final class PostgresDialect implements Dialect {
     private final Properties properties;
     private volatile String database;
     private volatile boolean isSearchPathIgnored;
+    /** True once a pooler was seen. Session settings, named statements and notifications are then not used. */
+    private volatile boolean isPooled;
     /** Identifies the connection that wrote last, because a server need not poll for its own writes. */
     private volatile int ownWriter;
 
@@ -159,19 +169,43 @@ public final class PostgresDialect implements Dialect {
     }
 
     private Connection connect(String name, Properties settings) throws SQLException {
+        boolean wasPooled = isPooled;
         Properties own = new Properties();
         own.putAll(settings);
         own.setProperty("PGDBNAME", name);
+        if (wasPooled) {
+            own.setProperty("prepareThreshold", "0");
+        }
         Connection connection = driver.connect("jdbc:postgresql://" + address.hosts() + "/", own);
         if (connection == null) {
             throw new SQLException("the address " + address + " is not a PostgreSQL address");
         }
         try (Statement statement = connection.createStatement()) {
-            boolean ignored = statement.execute(SESSION);
-            return connection;
+            if (wasPooled) {
+                return connection;
+            }
+            if (isOwnSession(statement)) {
+                boolean ignored = statement.execute(SESSION);
+                return connection;
+            }
         } catch (SQLException e) {
             connection.close();
             throw e;
+        }
+        connection.close();
+        isPooled = true;
+        return connect(name, settings);
+    }
+
+    /** A pooler, such as PgBouncer, invents the process ID that a client gets at its login. */
+    private static boolean isOwnSession(Statement statement) throws SQLException {
+        try (ResultSet backend = statement.executeQuery("SELECT pg_backend_pid()")) {
+            return backend.next()
+                    && backend.getInt(1)
+                            == statement
+                                    .getConnection()
+                                    .unwrap(PGConnection.class)
+                                    .getBackendPID();
         }
     }
 
@@ -196,19 +230,31 @@ public final class PostgresDialect implements Dialect {
     @Override
     public void beginWriting(Connection connection) throws SQLException {
         connection.setAutoCommit(false);
-        call(connection, "SELECT pg_advisory_xact_lock(?)", WRITER);
+        try (PreparedStatement statement = connection.prepareStatement(isPooled ? LOCK_IF_POOLED : LOCK)) {
+            statement.setLong(1, WRITER);
+            boolean ignored = statement.execute();
+            for (int skipped = 0; isPooled && skipped < 2; skipped++) {
+                ignored = statement.getMoreResults();
+            }
+            ResultSet lock = statement.getResultSet();
+            if (lock.next() && lock.getInt("is_read_only") != 0) {
+                throw NotThePrimary.readOnly();
+            }
+        }
+    }
+
+    @Override
+    public String isReadOnly() {
+        return IS_READ_ONLY;
     }
 
     /** Advances the sequence, because K3s takes its row IDs from it. */
     @Override
     public void added(Connection connection, long newest) throws SQLException {
         ownWriter = connection.unwrap(PGConnection.class).getBackendPID();
-        call(connection, "SELECT setval('kine_id_seq', ?), pg_notify('" + CHANNEL + "', '')", newest);
-    }
-
-    private static void call(Connection connection, String sql, long parameter) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            statement.setLong(1, parameter);
+        try (PreparedStatement statement =
+                connection.prepareStatement("SELECT setval('kine_id_seq', ?), pg_notify('" + CHANNEL + "', '')")) {
+            statement.setLong(1, newest);
             boolean ignored = statement.execute();
         }
     }
@@ -248,7 +294,11 @@ public final class PostgresDialect implements Dialect {
      * earlier changes.
      */
     @Override
-    public void awaitChanges(Connection connection, Duration atMost) throws SQLException {
+    public void awaitChanges(Connection connection, Duration atMost) throws SQLException, InterruptedException {
+        if (isPooled) {
+            Dialect.super.awaitChanges(connection, atMost);
+            return;
+        }
         try (Statement statement = connection.createStatement()) {
             if (!isListening(statement)) {
                 boolean ignored = statement.execute("LISTEN " + CHANNEL);

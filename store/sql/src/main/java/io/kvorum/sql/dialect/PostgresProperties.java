@@ -67,8 +67,9 @@ final class PostgresProperties {
         file(properties, PostgresTls.AUTHORITY, tls.authority());
         file(properties, PostgresTls.CERTIFICATE, tls.certificate());
         file(properties, PostgresTls.KEY, tls.key());
-        // A standby would serve stale reads and reject writes.
-        properties.setProperty("targetServerType", "primary");
+        // The store itself rejects a single host that is a standby. The driver relies on a status that a pooler keeps
+        // after a promotion.
+        properties.setProperty("targetServerType", address.hosts().contains(",") ? "primary" : "any");
         new TreeMap<>(address.parameters()).forEach((name, value) -> set(properties, name, value));
         if (properties.remove(PostgresTls.AUTHORITY, "system")) {
             properties.setProperty("sslmode", "verify-full");

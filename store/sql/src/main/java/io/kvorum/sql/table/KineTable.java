@@ -10,6 +10,7 @@ import io.kvorum.mvcc.OperationResult;
 import io.kvorum.mvcc.statemachine.RangeSelection;
 import io.kvorum.mvcc.statemachine.ReadBudget;
 import io.kvorum.sql.dialect.Dialect;
+import io.kvorum.sql.dialect.NotThePrimary;
 import io.kvorum.store.StoreException;
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
@@ -58,6 +59,8 @@ public final class KineTable {
               AND NOT EXISTS (SELECT 1 FROM kine later
                 WHERE later.name = kv.name AND later.prev_revision = kv.id AND later.id <= ?)""";
 
+    private static final String COMPACTED = "SELECT MAX(prev_revision) FROM kine WHERE name = 'compact_rev_key'";
+
     private static final String INSERT = """
             INSERT INTO kine (id, name, created, deleted, create_revision, prev_revision, lease, value, old_value)
             VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)""";
@@ -68,6 +71,7 @@ public final class KineTable {
     private final PageCounts pageCounts;
     private final Map<String, PreparedStatement> statements = new HashMap<>();
     private boolean hasWritten;
+    private long reached;
 
     public KineTable(Connection connection, Dialect dialect) {
         this(connection, dialect, new PageCounts());
@@ -91,7 +95,31 @@ public final class KineTable {
     }
 
     public long compacted() throws SQLException {
-        return number("SELECT MAX(prev_revision) FROM kine WHERE name = 'compact_rev_key'");
+        return number(COMPACTED);
+    }
+
+    /** The state of the server that has run one statement. */
+    public record Position(long newest, long compacted, boolean isReadOnly) {}
+
+    /** @throws NotThePrimary if a shared database lacks the revision */
+    public Position position(long atLeast) throws SQLException {
+        PreparedStatement statement =
+                prepared("SELECT (SELECT MAX(id) FROM kine), (" + COMPACTED + "), " + dialect.isReadOnly());
+        try (ResultSet found = statement.executeQuery()) {
+            found.next();
+            reached = Math.max(found.getLong(1), found.getLong(2));
+            if (dialect.isShared() && reached < atLeast) {
+                throw NotThePrimary.lacking(atLeast);
+            }
+            return new Position(reached, found.getLong(2), found.getLong(3) != 0);
+        }
+    }
+
+    /** Like {@link #position}, without a statement if this connection has already shown the revision. */
+    public void requireRevision(long revision) throws SQLException {
+        if (dialect.isShared() && reached < revision) {
+            position(revision);
+        }
     }
 
     /** Returns the key's last change up to a revision, which may be a deletion, or null if there is none. */
@@ -324,15 +352,16 @@ public final class KineTable {
                 }
             }
         }
-        return new Changes(seen < maxRows ? upTo : last, rows);
+        return new Changes(seen < maxRows ? upTo : last, seen, rows);
     }
 
     /**
      * A range of changes.
      *
-     * @param upTo it contains every change up to and including this revision
+     * @param upTo it contains every change up to and including this revision, if the table has reached that revision
+     * @param count the number of rows that were read, including internal ones
      */
-    public record Changes(long upTo, List<Row> rows) {}
+    public record Changes(long upTo, int count, List<Row> rows) {}
 
     private static Row row(ResultSet found, @Nullable Key key, boolean hasOldValue) throws SQLException {
         byte[] old = hasOldValue ? found.getBytes(9) : null;

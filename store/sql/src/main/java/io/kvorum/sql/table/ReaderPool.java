@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** A small pool of read connections, opened on demand. Callers wait if all are in use. Thread-safe. */
@@ -20,6 +21,8 @@ public final class ReaderPool implements AutoCloseable {
     private final Deque<KineTable> idle = new ArrayDeque<>();
 
     private boolean isClosed;
+    /** Counts the calls of {@link #renew}. A connection that was in use during one is not kept. */
+    private final AtomicInteger generation = new AtomicInteger();
 
     public ReaderPool(Dialect dialect, int most, Duration timeout) {
         this.dialect = dialect;
@@ -35,11 +38,12 @@ public final class ReaderPool implements AutoCloseable {
 
     public <T> T read(Look<T> look) throws SQLException {
         awaitTurn();
+        int taken = generation.get();
         try {
             KineTable kept = takeIdle();
             if (kept != null) {
                 try {
-                    return read(look, kept);
+                    return read(look, kept, taken);
                 } catch (SQLException e) {
                     if (dialect.failure(e) != Dialect.Failure.AWAY) {
                         throw e;
@@ -48,16 +52,16 @@ public final class ReaderPool implements AutoCloseable {
                     closeIdle();
                 }
             }
-            return read(look, new KineTable(dialect.connect(), dialect, pageCounts));
+            return read(look, new KineTable(dialect.connect(), dialect, pageCounts), taken);
         } finally {
             permits.release();
         }
     }
 
-    private <T> T read(Look<T> look, KineTable table) throws SQLException {
+    private <T> T read(Look<T> look, KineTable table, int taken) throws SQLException {
         try {
             T answer = look.at(table);
-            giveBack(table);
+            giveBack(table, taken);
             return answer;
         } catch (SQLException | RuntimeException e) {
             table.closeQuietly();
@@ -85,14 +89,22 @@ public final class ReaderPool implements AutoCloseable {
         }
     }
 
-    private void giveBack(KineTable table) {
+    private void giveBack(KineTable table, int taken) {
         synchronized (idle) {
-            if (!isClosed) {
+            if (!isClosed && taken == generation.get()) {
                 idle.push(table);
                 return;
             }
         }
         table.closeQuietly();
+    }
+
+    /** Replaces all connections. */
+    public void renew() {
+        synchronized (idle) {
+            closeIdle();
+            generation.incrementAndGet();
+        }
     }
 
     private void closeIdle() {
