@@ -1,5 +1,8 @@
 package io.kvorum.backups;
 
+import io.kvorum.backups.restore.KeptPlanner;
+import io.kvorum.backups.kept.KeptVolume;
+import io.kvorum.backups.kept.KeptData;
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupKeys;
 import io.kvorum.backups.repository.DataLoss;
@@ -29,7 +32,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Serves the {@code k3s backup} commands. The response has one line of JSON for each step, and the result last. Thread-safe. */
-record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores) implements Endpoint {
+record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores, KeptData kept) implements Endpoint {
     private interface TargetOperation {
         BackupOperations.Outcome run(BackupOperations operations) throws InterruptedException;
     }
@@ -44,7 +47,7 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
         }
         // Snapshots in S3 need the token too.
         List<BackupTarget> targets =
-                request.operation().equals("confirm-token") ? List.of() : targets(request.target());
+                request.operation().equals("confirm-token") ? List.of() : targets(request);
         exchange.responseHeaders().set("Content-Type", "application/x-ndjson");
         try (OutputStream out = exchange.respond(200)) {
             var lines = new ProgressLines(out);
@@ -58,11 +61,13 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
         }
     }
 
-    private List<BackupTarget> targets(String wanted) {
+    private List<BackupTarget> targets(BackupRequest request) {
+ String wanted = request.target();
         List<BackupTarget> targets = context.settings().targets().stream()
                 .filter(each -> wanted.isEmpty() || each.text().equals(wanted))
                 .toList();
-        if (targets.isEmpty()) {
+        boolean usesKeptData = wanted.isEmpty() && request.operation().matches("restore|cancel|list-deleted|erase.*");
+        if (targets.isEmpty() && !usesKeptData) {
             throw new RequestRejected(
                     409,
                     "this server has no backup target%s; set backup-target or remove backup-disable-default in the configuration of all servers, and restart them"
@@ -77,7 +82,7 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
         if (!name.matches("([A-Za-z0-9][\\w.-]{0,150})?")) {
             throw new BackupFailed("a name must consist of letters, digits, \"-\", \"_\" and \".\"");
         }
-        if (context.settings().isDrill() && request.operation().matches("save|prune.*")) {
+        if (context.settings().isDrill() && request.operation().matches("save|prune.*|erase-with-backups")) {
             throw new BackupFailed("this cluster is a restore drill, and only reads the target");
         }
         boolean isDryRun = request.dryRun();
@@ -107,7 +112,12 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
                 lock.call(progress, () -> onEach(targets, name, progress, each -> each.prune(request)));
             case "confirm-token" -> lock.call(progress, () -> confirmToken(progress));
             case "confirm-loss" -> confirmLoss(order(request).claims());
-            case "restore" -> restore(order(request), targets, isDryRun, progress);
+            case "restore" -> restore(order(request), targets, request.target().isEmpty(), isDryRun, progress);
+            case "list-deleted" -> {
+                KeptData.Listing listing = kept.list("");
+                yield result("deleted", listing.entries().stream().map(KeptVolume::describe).toList(), listing.problems());
+            }
+            case "erase", "erase-with-backups" -> new ClaimErasure(context, kept, lock, progress).run(order(request).claims(), !request.operation().equals("erase"), isDryRun);
             case "cancel" ->
                 result(
                         "restores",
@@ -173,12 +183,16 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
         return results.toJson(name);
     }
 
-    ObjectNode restore(RestoreOrder order, List<BackupTarget> targets, boolean isDryRun, Consumer<String> progress)
+    ObjectNode restore(RestoreOrder order, List<BackupTarget> targets, boolean usesKeptData, boolean isDryRun, Consumer<String> progress)
             throws IOException, InterruptedException {
+        var keptPlanner = new KeptPlanner(order, kept, context.server().api(), progress);
+        if (usesKeptData) {
+            keptPlanner.search();
+        }
         RestorePlanner.Plan plan;
         try (var opened = new ShutdownStack()) {
             List<CopySelector.Target> sources = new ArrayList<>();
-            for (BackupTarget target : targets) {
+            for (BackupTarget target : KeptVolume.isId(order.backup()) ? List.<BackupTarget>of() : targets) {
                 try {
                     BackupCatalogue catalogue = opened.started("backup target", context.open(target));
                     catalogue.problems().forEach(progress);
@@ -187,17 +201,18 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
                     progress.accept("skipping %s: %s".formatted(target, BackupFailed.describe(e)));
                 }
             }
-            if (sources.isEmpty()) {
+            if (sources.isEmpty() && order.claims().isEmpty()) {
                 throw new BackupFailed("no backup target is available");
             }
             plan = new RestorePlanner(
-                            order, sources, context.site(), context.server().api())
+                            order, sources, context.site(), context.server().api(), keptPlanner)
                     .plan();
         }
         plan.notes().forEach(progress);
         List<RestoreRequest> requests = plan.requests();
         if (!isDryRun) {
             requests.forEach(request -> progress.accept(request.planLine()));
+            keptPlanner.hold();
             Restores.Outcome outcome = restores.run(requests, progress);
             plan.problems().addAll(outcome.problems());
             requests = outcome.requests();

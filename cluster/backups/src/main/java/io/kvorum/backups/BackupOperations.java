@@ -235,6 +235,17 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
         });
     }
 
+    /** Erases a claim's data from all backups. */
+    Outcome erase(String claim) throws InterruptedException {
+        return attempt((catalogue, outcome) -> {
+            Outcome erased = new Pruning(context, catalogue, progress).erase(claim);
+            outcome.backups().addAll(erased.backups());
+            outcome.problems().addAll(erased.problems());
+            BackupHistory history = context.history(catalogue);
+            context.state(target).update(state -> withCopies(state, history));
+        });
+    }
+
     private Outcome attempt(Step step) throws InterruptedException {
         var outcome = new Outcome(new ArrayList<>(), new ArrayList<>());
         try (BackupCatalogue catalogue = context.open(target)) {

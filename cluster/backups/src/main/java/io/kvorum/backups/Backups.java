@@ -1,5 +1,6 @@
 package io.kvorum.backups;
 
+import io.kvorum.backups.kept.KeptData;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.SiteInventory;
@@ -32,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.NullNode;
 
-/** Wires one server's backups. Without a target, it starts no thread and writes nothing. */
+/** Wires one server's backups. Without a target, it only restores kept data. */
 public final class Backups implements ServerComponent {
     public static final String PATH = "/v1-k3s/backup";
 
@@ -86,7 +87,11 @@ public final class Backups implements ServerComponent {
                 settings.targets(),
                 server.name());
         this.health = new BackupHealth(context);
-        this.endpoint = new BackupEndpoint(context, lock, restores);
+        this.endpoint = new BackupEndpoint(context, lock, restores, new KeptData(context.site(), (method, path) -> {
+            try (KubernetesClient client = server.client().get()) {
+                return NodeProxyRequest.send(client, method, path, KeptData.MAX_RESPONSE_BYTES);
+            }
+        }));
         this.trials = new TargetTrials(context, host.scratch());
         this.replaced = new ReplacedVolumes(context, endpoint);
         if (!settings.targets().isEmpty()) {
@@ -141,12 +146,10 @@ public final class Backups implements ServerComponent {
 
     @Override
     public void start() {
-        if (!context.settings().targets().isEmpty()) {
-            restores.start();
-            if (!context.settings().isDrill()) {
-                schedule.start();
-                replaced.start();
-            }
+        restores.start();
+        if (!context.settings().targets().isEmpty() && !context.settings().isDrill()) {
+            schedule.start();
+            replaced.start();
         }
     }
 

@@ -53,6 +53,30 @@ record Pruning(BackupContext context, BackupCatalogue catalogue, Consumer<String
         return new BackupOperations.Outcome(all, runs ? apply(plan, view, true) : List.of(), hidden);
     }
 
+    /** Returns this cluster's backups that have the claim's data, or name its loss. */
+    List<BackupManifest> backupsWith(String claim) throws IOException {
+        return catalogue.backupsOf(context.server().clusterId()).stream().filter(each -> !each.without(claim).equals(each)).toList();
+    }
+
+    /** Erases one claim's data from all backups, which keep the rest. A second run completes an interrupted one. */
+    BackupOperations.Outcome erase(String claim) throws IOException, InterruptedException {
+        BackupHistory history = context.history(catalogue);
+        Map<BackupManifest, HiddenMark> marks = catalogue.marks();
+        Map<BackupManifest, Grounds> originals = new LinkedHashMap<>();
+        for (BackupManifest backup : backupsWith(claim)) {
+            progress.accept("rewriting " + backup.name());
+            catalogue.saveChanged(backup, backup.without(claim));
+            originals.put(backup, new Grounds.Command("k3s backup erase --backups --claim " + claim));
+        }
+        List<String> problems = delete(originals, history, true);
+        for (BackupManifest backup : originals.keySet()) {
+            if (marks.containsKey(backup)) {
+                catalogue.hide(backup.without(claim), marks.get(backup).reason(), marks.get(backup).time());
+            }
+        }
+        return new BackupOperations.Outcome(List.copyOf(originals.keySet()), problems, List.of());
+    }
+
     private PrunePlan plan(BackupRequest request, PrunePlan.View view) {
         var plan = new PrunePlan(new LinkedHashMap<>(), List.of(), new LinkedHashMap<>());
         BackupHistory history = view.history();

@@ -145,9 +145,10 @@ final class RunningJob {
                 case BACKUP ->
                     GroupBackup.saveAll(
                             context, Duration.ofSeconds(job.limitSeconds()), results -> sendPartial(server, results));
-                case RESTORE -> new VolumeRestore(context).restoreAll();
-                case CLEAN_UP -> new VolumeRestore(context).cleanUp(environment.replaced());
-                case INSPECT -> new VolumeRestore(context).inspect();
+                case RESTORE -> new VolumeRestore(context, environment.replaced()).restoreAll();
+                case CLEAN_UP -> new VolumeRestore(context, environment.replaced()).cleanUp();
+                case SET_ASIDE -> new VolumeRestore(context, environment.replaced()).setAside();
+                case INSPECT -> new VolumeRestore(context, environment.replaced()).inspect();
             };
         } finally {
             Directories.delete(scratch);

@@ -16,11 +16,16 @@ import java.util.UUID;
  * The directory beside a volume in which a restore collects its data. Each step can be repeated after a power loss. Immutable.
  *
  * <p>{@code new/volume} receives the data, and the file {@code complete} confirms it. The volume's directory then moves to {@code
- * previous}, and the data takes its place. The file {@code restarted} confirms that no pod uses the previous data.
+ * previous}, and the data takes its place. The file {@code restarted} confirms that no pod uses the previous data. With the
+ * file {@code moved}, the data is not {@code new/volume}, but the kept directory, which stays in its store until it is published.
  */
-record StagedVolume(Path volume, Path staging) {
+record StagedVolume(Path volume, Path staging, String kept) {
     static StagedVolume of(Path volume, String restoreId) {
-        return new StagedVolume(volume, volume.resolveSibling(".restore-" + UUID.fromString(restoreId)));
+ return of(volume, restoreId, "");
+ }
+
+    static StagedVolume of(Path volume, String restoreId, String kept) {
+        return new StagedVolume(volume, volume.resolveSibling(".restore-" + UUID.fromString(restoreId)), kept);
     }
 
     Path target() {
@@ -28,7 +33,11 @@ record StagedVolume(Path volume, Path staging) {
     }
 
     Path data() {
-        return target().resolve("volume");
+        return !kept.isEmpty() && Files.exists(staging.resolve("moved")) ? Path.of(kept) : target().resolve("volume");
+    }
+
+    void markMoved() {
+        AtomicFile.write(staging.resolve("moved"), "", "rw-------");
     }
 
     boolean hasExistingData() throws IOException {
@@ -63,7 +72,7 @@ record StagedVolume(Path volume, Path staging) {
                     StandardCopyOption.ATOMIC_MOVE);
         }
         Files.move(data(), volume, StandardCopyOption.ATOMIC_MOVE);
-        for (Path directory : List.of(target(), staging, volume.resolveSibling("."))) {
+        for (Path directory : List.of(data().resolveSibling("."), staging, volume.resolveSibling("."))) {
             Directories.sync(directory);
         }
     }

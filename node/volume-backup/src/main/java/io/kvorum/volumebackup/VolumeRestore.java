@@ -1,5 +1,7 @@
 package io.kvorum.volumebackup;
 
+import io.kvorum.kubelet.volume.DeletedVolumes;
+import java.util.Optional;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.files.Directories;
 import io.kvorum.kubelet.linux.ProjectQuota;
@@ -27,8 +29,10 @@ final class VolumeRestore {
     private static final Duration CREATION_TIMEOUT = Duration.ofMinutes(5);
 
     private final JobContext context;
+    private final ReplacedData replaced;
 
-    VolumeRestore(JobContext context) {
+    VolumeRestore(JobContext context, ReplacedData replaced) {
+ this.replaced = replaced;
         this.context = context;
     }
 
@@ -57,7 +61,7 @@ final class VolumeRestore {
         return staged.hasReplacedData() ? VolumeResult.REPLACED : VolumeResult.NONE;
     }
 
-    List<VolumeResult> cleanUp(ReplacedData replaced) throws IOException, InterruptedException {
+    List<VolumeResult> cleanUp() throws IOException, InterruptedException {
         for (NodeJob.Item item : context.items()) {
             Path path = item.volume().isStatic()
                     ? context.directory(item)
@@ -79,10 +83,22 @@ final class VolumeRestore {
                 }
                 staged.delete();
             }
+            if (!request(item).kept().isEmpty()) {
+                replaced.release(Path.of(request(item).kept()));
+            }
         }
         return context.items().stream()
                 .map(item -> VolumeResult.of(item.volume().name(), ""))
                 .toList();
+    }
+
+    List<VolumeResult> setAside() throws IOException {
+        List<VolumeResult> results = new ArrayList<>();
+        for (NodeJob.Item item : context.items()) {
+            new DeletedVolumes(replaced).keep(context.locate(item), Origin.of(Origin.Kind.REPLACED_VOLUME, item.volume().claimKey()), request(item).id());
+            results.add(VolumeResult.of(item.volume().name(), ""));
+        }
+        return results;
     }
 
     List<VolumeResult> inspect() throws IOException {
@@ -151,14 +167,25 @@ final class VolumeRestore {
         DiskReserve reserve = root.startsWith(VolumePaths.RUN)
                 ? DiskReserve.NONE
                 : DiskReserve.STANDARD.above(context.host().disk());
-        // restic continues an interrupted download.
+        Optional<KeptSource> kept = request(item).kept().isEmpty() ? Optional.empty() : Optional.of(KeptSource.find(replaced, request(item).kept()));
+        if (kept.isPresent() && kept.get().tryMove(staged, item.volume(), root, reserve)) {
+            staged.markComplete();
+            return;
+        }
+        // restic continues an interrupted download, and a copy overwrites its files.
         if (!Files.exists(staged.data(), LinkOption.NOFOLLOW_LINKS)) {
-            reserve.require(root, request(item).bytes());
+            long bytes = kept.map(KeptSource::bytes).orElse(request(item).bytes());
+            // The claim's kept data may be newer than what is restored.
+            replaced.makeRoom(root, bytes, reserve.reservedOf(root.toFile().getTotalSpace()), entry -> !entry.origin().subject().equals(item.volume().claimKey()));
+            reserve.require(root, bytes);
             LocalPathDirectories.make(
                     new LocalPathDirectory(staged.target(), staged.data()),
                     item.volume().capacityBytes());
         }
-        if (!request(item).snapshot().isEmpty()) {
+        if (kept.isPresent()) {
+            context.progress().accept("copying the kept data of " + item.volume().claimKey());
+            kept.get().copyTo(staged, () -> reserve.require(root, 0));
+        } else if (!request(item).snapshot().isEmpty()) {
             context.restic(item)
                     .command("restore", request(item).snapshot(), "--target=/volume", "--sparse", "--no-lock")
                     .confinedTo(staged.target(), true)
@@ -182,7 +209,7 @@ final class VolumeRestore {
     }
 
     private StagedVolume staged(NodeJob.Item item) throws IOException {
-        return StagedVolume.of(context.directory(item), request(item).id());
+        return StagedVolume.of(context.directory(item), request(item).id(), request(item).kept());
     }
 
     private static NodeJob.Restore request(NodeJob.Item item) {

@@ -31,6 +31,7 @@ import tools.jackson.databind.JsonNode;
             BackupRestoreCommand.class,
             BackupCommand.Verify.class,
             BackupCommand.Prune.class,
+            BackupCommand.Erase.class,
             BackupCommand.ConfirmToken.class,
             BackupCommand.ConfirmLoss.class
         })
@@ -69,6 +70,9 @@ public final class BackupCommand extends CommandGroup {
         @Option(names = "--hidden", description = "List the pruned backups, which can be restored by name for 14 days.")
         private boolean listsHidden;
 
+        @Option(names = "--deleted", description = "List the deleted and replaced data that the nodes keep for 7 days.")
+        private boolean listsDeleted;
+
         @Parameters(
                 paramLabel = "NAME",
                 arity = "0..1",
@@ -78,6 +82,10 @@ public final class BackupCommand extends CommandGroup {
 
         @Override
         public Integer call() {
+            if (listsDeleted) {
+                flags.require(name.isEmpty() && !listsHidden && !flags.namesTarget(), "--deleted takes no name, target or --hidden");
+                return flags.output().deleted(flags.send("list-deleted", ""), "");
+            }
             return flags.output()
                     .backups(
                             flags.namesTargetAndToken()
@@ -151,6 +159,29 @@ public final class BackupCommand extends CommandGroup {
                             flags.send(
                                     ofOtherWriters ? "prune-other-writers" : "prune", name, isDryRun, retention, null),
                             isDryRun);
+        }
+    }
+
+    @Command(name = "erase", mixinStandardHelpOptions = true, description = "Erase the kept data of a deleted claim now. This cannot be undone.")
+    static final class Erase implements Callable<Integer> {
+        @Mixin
+        private BackupFlags flags;
+
+        @Option(names = "--claim", paramLabel = "NAMESPACE/NAME", required = true, description = "Claim whose data to erase. Repeatable.")
+        private List<String> claims = new ArrayList<>();
+
+        @Option(names = "--backups", description = "Also erase the claim's data from all backups in all targets.")
+        private boolean erasesBackups;
+
+        @Option(names = "--dry-run", description = "Show what would be erased.")
+        private boolean isDryRun;
+
+        @Override
+        public Integer call() {
+            flags.require(!flags.namesTarget(), "erase applies to all targets");
+            RestoreOrder order = flags.parsed(() -> new RestoreOrder("", claims, "", "", "", false));
+            return flags.output().deleted(flags.send(erasesBackups ? "erase-with-backups" : "erase", "", isDryRun, null, order),
+                    isDryRun ? "Nothing was changed." : "The listed data was erased.");
         }
     }
 

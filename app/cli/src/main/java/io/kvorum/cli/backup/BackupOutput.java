@@ -48,6 +48,21 @@ record BackupOutput(OutputFormat format, PrintWriter out, PrintWriter err) {
         });
     }
 
+    /** @param conclusion follows a table that is not empty */
+    int deleted(JsonNode result, String conclusion) {
+        return print(result, () -> {
+            if (result.path("deleted").isEmpty()) {
+                out.println("No kept data was found.");
+            } else {
+                table(List.of("Name", "Claim", "Kind", "Node", "Since", "Left", "Size"),
+                        result.path("deleted").valueStream().map(entry -> List.of(text(entry, "name"), text(entry, "claim"), text(entry, "kind"),
+                                text(entry, "node"), text(entry, "time"), text(entry, "hoursLeft") + " h", size(entry.path("bytes").asLong()))));
+                conclusion.lines().forEach(out::println);
+            }
+            result.path("notes").forEach(note -> out.println(note.asString()));
+        });
+    }
+
     int done(JsonNode result, String sentence) {
         return print(result, () -> {
             if (result.path("problems").isEmpty()) {
@@ -84,7 +99,7 @@ record BackupOutput(OutputFormat format, PrintWriter out, PrintWriter err) {
             out.println(conclusion);
             if (result.findValuesAsString("action").contains(VolumeResult.REPLACED)) {
                 out.println(
-                        "The replaced data stays for 7 days in the directory .replaced beside the volume, or for a replicated one in the storage path.");
+                        "The replaced data is kept for 7 days; see k3s backup list --deleted.");
             }
         });
     }

@@ -34,7 +34,7 @@ import tools.jackson.databind.JsonNode;
         name = "restore",
         mixinStandardHelpOptions = true,
         description = {
-            "Restore claims (--claim) or a node's volumes (--node) into the running cluster.",
+            "Restore claims (--claim) or a node's volumes (--node) into the running cluster. The kept data of a deleted claim is preferred to an older backup.",
             "Without these flags, restore the whole site on this host from its own backups, from --backup-target or from a file, and then start the server."
         })
 final class BackupRestoreCommand implements Callable<Integer> {
@@ -105,7 +105,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
             paramLabel = "NAME",
             arity = "0..1",
             defaultValue = "",
-            description = "Backup to restore (default: the newest), or a snapshot or bundle file.")
+            description = "Backup or kept data to restore (default: the newest), or a snapshot or bundle file.")
     private String name;
 
     @Override

@@ -162,6 +162,9 @@ public record ReplacedData(Path dataDirectory, InstantSource clock) {
     public void release(Path entry) throws IOException {
         if (directories().contains(entry.resolve("..").normalize())) {
             Files.deleteIfExists(EntryFiles.holdOf(entry));
+            if (!Files.exists(entry, LinkOption.NOFOLLOW_LINKS)) {
+                Files.deleteIfExists(EntryFiles.descriptionOf(entry));
+            }
         }
     }
 

@@ -23,7 +23,9 @@ public record NodeJob(Kind kind, List<Item> items, long limitSeconds) {
         /** Deletes what a restore has left beside the volumes, and sets the replaced data aside. */
         CLEAN_UP,
         /** Reports {@link VolumeResult#KEPT} for each directory that has data. */
-        INSPECT
+        INSPECT,
+        /** Hands the directory of a volume that has moved to another node to the kept data. */
+        SET_ASIDE
     }
 
     /** The action of a restore on a directory that is not empty. */
@@ -55,6 +57,7 @@ public record NodeJob(Kind kind, List<Item> items, long limitSeconds) {
      * @param snapshot empty to create an empty directory
      * @param saved if not null, {@link Existing#KEEP} replaces a directory that does not continue this position
      * @param isOfSite true for the restore of a site, whose host may have a directory from another restore
+     * @param kept the path of the kept data to restore instead of a snapshot; empty otherwise
      */
     public record Restore(
             String id,
@@ -62,7 +65,7 @@ public record NodeJob(Kind kind, List<Item> items, long limitSeconds) {
             long bytes,
             Existing existing,
             @Nullable DataPosition saved,
-            boolean isOfSite) {
+            boolean isOfSite, String kept) {
         /** Returns true if a directory at this position has the saved data or its continuation. */
         public boolean isContinuedBy(Optional<DataPosition> position) {
             return saved == null

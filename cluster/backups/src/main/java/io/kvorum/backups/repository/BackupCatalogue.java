@@ -1,5 +1,6 @@
 package io.kvorum.backups.repository;
 
+import io.kvorum.files.Directories;
 import io.kvorum.backups.storage.Location;
 import io.kvorum.backups.storage.OpenTarget;
 import io.kvorum.nodestate.replaced.Erasure;
@@ -201,6 +202,15 @@ public final class BackupCatalogue implements AutoCloseable {
     public Path extract(BackupManifest backup) throws IOException, InterruptedException {
         Copy copy = copiesOf(backup).getFirst();
         return copy.repository().extract(copy.snapshot());
+    }
+
+    /** Saves a changed manifest beside each copy of a backup, with the same files. The caller then deletes the original. */
+    public void saveChanged(BackupManifest backup, BackupManifest changed) throws IOException, InterruptedException {
+        Directories.delete(target.scratch().resolve(ClusterRepository.CONTENT));
+        extract(backup);
+        for (Copy copy : copiesOf(backup)) {
+            save(copy.repository().location(), changed);
+        }
     }
 
     /** Returns the latest mark of each hidden backup, newest backup first. */

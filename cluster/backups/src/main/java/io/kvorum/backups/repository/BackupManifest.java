@@ -42,7 +42,11 @@ public record BackupManifest(
      * @param caHash recognizes the site there
      */
     public record Context(
-            BackupWriter writer, List<DataLoss> losses, List<String> unsaved, List<String> servers, String caHash) {}
+            BackupWriter writer, List<DataLoss> losses, List<String> unsaved, List<String> servers, String caHash) {
+        Context withLosses(List<DataLoss> others) {
+            return new Context(writer, others, unsaved, servers, caHash);
+        }
+    }
 
     public BackupWriter writer() {
         return context == null ? BackupWriter.FIRST : context.writer();
@@ -65,6 +69,12 @@ public record BackupManifest(
 
     public BackupManifest withVolumes(List<SavedVolume> saved) {
         return new BackupManifest(format, name, cluster, sequence, time, slot, datastore, saved, context);
+    }
+
+    /** Returns this backup as if the claim had never existed. */
+    public BackupManifest without(String claim) {
+        BackupManifest rest = withVolumes(volumes.stream().filter(each -> !each.claim().equals(claim)).toList());
+        return context == null ? rest : rest.with(context.withLosses(context.losses().stream().filter(loss -> !loss.claim().equals(claim)).toList()));
     }
 
     public BackupManifest with(Context other) {

@@ -29,8 +29,10 @@ public final class RestorePlanner {
 
     private final SiteInventory site;
     private final VolumeObjects objects;
+    private final KeptPlanner kept;
 
-    public RestorePlanner(RestoreOrder order, List<CopySelector.Target> targets, SiteInventory site, ClusterApi api) {
+    public RestorePlanner(RestoreOrder order, List<CopySelector.Target> targets, SiteInventory site, ClusterApi api, KeptPlanner kept) {
+ this.kept = kept;
         this.order = order;
         this.targets = targets;
         this.site = site;
@@ -78,8 +80,12 @@ public final class RestorePlanner {
     }
 
     private RestoreRequest forClaim(String claim) throws IOException {
-        CopySelector.Copy found =
-                select(saved -> saved.claim().equals(claim)).orElseThrow(() -> new BackupFailed(missing(claim)));
+        Optional<CopySelector.Copy> backup = select(saved -> saved.claim().equals(claim));
+        Optional<RestoreRequest> ofKeptData = kept.plan(claim, backup);
+        if (ofKeptData.isPresent()) {
+            return ofKeptData.get();
+        }
+        CopySelector.Copy found = backup.orElseThrow(() -> new BackupFailed(missing(claim)));
         if (!found.alternatives().isEmpty()) {
             throw new BackupFailed(found.ambiguity());
         }

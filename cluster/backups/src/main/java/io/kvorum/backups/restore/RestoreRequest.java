@@ -1,5 +1,7 @@
 package io.kvorum.backups.restore;
 
+import java.time.temporal.ChronoUnit;
+import io.kvorum.backups.kept.KeptVolume;
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.SavedVolume;
@@ -41,8 +43,19 @@ public record RestoreRequest(
         CLEAN_UP
     }
 
-    /** A volume in a backup. */
+    /** A volume in a backup. For kept data, {@code backup} is its ID, and {@code volume} its path. */
     public record Source(String target, String backup, String volume, Instant time, String consistency, long bytes) {
+        /** The target of kept data. As its snapshot, it makes a node of an earlier release fail instead of creating an empty volume. */
+        private static final String KEPT = "kept";
+
+        static Source of(KeptVolume entry) {
+            return new Source(KEPT, entry.id(), entry.item().path(), entry.item().time().truncatedTo(ChronoUnit.SECONDS), entry.isOutdated() ? "outdated" : "complete", entry.item().bytes());
+        }
+
+        boolean namesKeptData() {
+            return target.equals(KEPT);
+        }
+
         static Source of(BackupTarget target, BackupManifest backup, SavedVolume saved) {
             return new Source(
                     target.text(),
@@ -107,6 +120,11 @@ public record RestoreRequest(
         return new RestoreRequest(id, source, destination, node, options, stage, error, pods, done);
     }
 
+    /** Returns true if a claim that is bound to another volume is deleted and created again. */
+    boolean replacesClaim() {
+        return source.namesKeptData() && options.createsClaim() && options.existing() == NodeJob.Existing.REPLACE;
+    }
+
     boolean hasKept() {
         return action.equals(VolumeResult.KEPT);
     }
@@ -143,11 +161,11 @@ public record RestoreRequest(
                 && !destination.hasCopies();
         return new NodeJob.Restore(
                 id,
-                saved.snapshot(),
+source.namesKeptData() ? Source.KEPT : saved.snapshot(),
                 source.bytes(),
                 isForeign ? NodeJob.Existing.REPLACE : options.existing(),
                 options.checksLineage() ? saved.position() : null,
-                options.retried());
+options.retried(), source.namesKeptData() ? source.volume() : "");
     }
 
     public String planLine() {

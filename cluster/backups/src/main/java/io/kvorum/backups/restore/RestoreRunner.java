@@ -1,5 +1,7 @@
 package io.kvorum.backups.restore;
 
+import io.kvorum.backups.node.LocalVolume;
+import java.util.Objects;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.PerNode;
 import io.kvorum.backups.node.SiteInventory;
@@ -77,13 +79,13 @@ final class RestoreRunner {
                         record(request.cancelled());
                         continue;
                     }
-                    if (!catalogues.containsKey(target)) {
+                    if (!request.source().namesKeptData() && !catalogues.containsKey(target)) {
                         catalogues.put(
                                 target,
                                 opened.started(
                                         "backup target", parts.catalogues().open(new BackupTarget(target))));
                     }
-                    NodeJobs.Assignment assignment = assignment(request, catalogues.get(target));
+                    NodeJobs.Assignment assignment = request.source().namesKeptData() ? withoutData(request) : assignment(request, Objects.requireNonNull(catalogues.get(target)));
                     String owner = request.destination().hasCopies()
                             ? new ReplicatedDestination(parts.api(), request.destination())
                                     .prepare(request, parts.site())
@@ -142,17 +144,19 @@ final class RestoreRunner {
         }
     }
 
-    private void move(String node, List<RestoreRequest> requests) {
+    private void move(String node, List<RestoreRequest> requests) throws InterruptedException {
         for (RestoreRequest request : requests) {
             try {
                 LeftDirectories.record(parts.queue().store(), request);
                 objects.place(
                         request.destination(),
                         parts.site().node(node).orElse(new SiteInventory.SiteNode(node, node, false, false, Map.of())));
+                RestoreRequest unbound = request.replacesClaim() ? deleteOtherClaim(request) : request;
                 if (request.options().createsClaim()) {
                     objects.createClaim(request.destination());
                 }
-                movePods(request);
+                movePods(unbound);
+                setPreviousDirectoryAside(request);
                 record(request.withPods(List.of()).at(RestoreRequest.Stage.CLEAN_UP, ""));
                 LOG.atInfo()
                         .addKeyValue("volume", request.claim())
@@ -176,16 +180,40 @@ final class RestoreRunner {
                         || request.destination().hasCopies()
                 ? List.of()
                 : objects.podsElsewhere(request.destination(), request.node());
-        List<String> replacements = Stream.concat(
+        for (String pod : deletePods(request, pods).pods()) {
+            objects.createPod(pod);
+        }
+    }
+
+    /** Deletes the claim if it has another volume, whose data its nodes then keep. The restored volume is reserved for its successor. */
+    private RestoreRequest deleteOtherClaim(RestoreRequest request) throws IOException, InterruptedException {
+        if (!objects.deleteClaimOfOtherVolume(request.destination())) {
+            return request;
+        }
+        RestoreRequest unbound = deletePods(request, objects.podsElsewhere(request.destination(), ""));
+        objects.awaitClaimDeletion(request.destination());
+        return unbound;
+    }
+
+    /** First records those that no controller would create again. */
+    private RestoreRequest deletePods(RestoreRequest request, List<JsonNode> pods) throws IOException {
+        RestoreRequest changed = request.withPods(Stream.concat(
                         request.pods().stream(), pods.stream().flatMap(pod -> VolumeObjects.replacement(pod).stream()))
                 .distinct()
-                .toList();
-        record(request.withPods(replacements));
+                .toList());
+        record(changed);
         for (JsonNode pod : pods) {
             objects.deletePod(pod);
         }
-        for (String pod : replacements) {
-            objects.createPod(pod);
+        return changed;
+    }
+
+    /** The claim was created again on another node. If this fails, the directory stays there, and is reported. */
+    private void setPreviousDirectoryAside(RestoreRequest request) throws IOException, InterruptedException {
+        LocalVolume previous = request.destination();
+        if (request.source().namesKeptData() && !previous.node().equals(request.node()) && !previous.hasCopies() && !previous.volume().isShared()
+                && !previous.volume().isStatic() && parts.site().isReady(previous.node())) {
+            parts.jobs().run(previous.node(), NodeJob.Kind.SET_ASIDE, List.of(withoutData(request)), progress);
         }
     }
 

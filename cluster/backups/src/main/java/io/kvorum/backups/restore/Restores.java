@@ -1,5 +1,6 @@
 package io.kvorum.backups.restore;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.backups.repository.CatalogueSource;
@@ -48,6 +49,9 @@ public final class Restores implements AutoCloseable {
     private volatile long startNanos;
     private volatile boolean isWaiting;
 
+    /** True without a target and a request. Only a command adds a restore of kept data, and it wakes the task. */
+    private volatile boolean isAtRest;
+
     /** The times at which the task has last looked for the directories that a node has left, by node. */
     private final Map<String, Long> inspectedNanos = new HashMap<>();
 
@@ -56,7 +60,7 @@ public final class Restores implements AutoCloseable {
         this.targets = targets.stream().map(BackupTarget::text).toList();
         this.lock = new ClusterLock(parts.queue().store(), "restore", server);
         this.task = BackgroundTask.named("backup-restores")
-                .every(() -> Duration.ofSeconds(isWaiting ? 2 : 60))
+                .every(() -> isAtRest ? Duration.ofDays(1) : Duration.ofSeconds(isWaiting ? 2 : 60))
                 .deadline(Duration.ofDays(7))
                 .expecting(BackupFailed.class, IOException.class, StoreException.class)
                 .backoff(Duration.ofSeconds(5), Duration.ofMinutes(2))
@@ -73,6 +77,7 @@ public final class Restores implements AutoCloseable {
         return lock.call(progress, () -> {
             adoptSnapshot();
             parts.queue().update(queue -> queue.with(requests));
+ task.wake();
             return new RestoreRunner(parts, progress).run(requests);
         });
     }
@@ -90,6 +95,7 @@ public final class Restores implements AutoCloseable {
 
     private void resume() throws IOException, InterruptedException {
         RestoreQueue seen = parts.queue().peek();
+        isAtRest = targets.isEmpty() && seen.requests().isEmpty();
         isWaiting = !seen.waiting().isEmpty();
         if (!isWaiting) {
             inspectLeftDirectories();
@@ -181,7 +187,7 @@ public final class Restores implements AutoCloseable {
             boolean canRun = switch (request.stage()) {
                 case PLANNED -> false;
                 case DOWNLOAD ->
-                    targets.contains(request.source().target())
+                    (request.source().namesKeptData() || targets.contains(request.source().target()))
                             && (isReady.orElse(false) || !request.options().retried());
                 case MOVE -> true;
                 case CLEAN_UP -> isReady.orElse(true);

@@ -1,5 +1,6 @@
 package io.kvorum.backups.restore;
 
+import java.time.Duration;
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.client.volume.VolumeAnnotations;
@@ -18,6 +19,9 @@ import tools.jackson.databind.node.ObjectNode;
 /** Changes the API objects of a restored volume. Each method can be repeated after an interruption. Thread-safe. */
 record VolumeObjects(ClusterApi api) {
     private static final String VOLUMES = "/api/v1/persistentvolumes";
+    private static final String NAMESPACES = "/api/v1/namespaces";
+    private static final Duration DELETION_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final int MAX_DIRECTORY_NAME = 255;
 
     /** Describes a new volume like the saved one, which is reserved for a claim that is missing or not bound. */
@@ -65,8 +69,39 @@ record VolumeObjects(ClusterApi api) {
         api.create(collection(volume.volume().namespace(), "persistentvolumeclaims?dryRun=All"), claim(volume));
     }
 
+    boolean hasNamespace(LocalVolume volume) throws IOException {
+        return api.find(NAMESPACES + "/" + volume.volume().namespace()).isPresent();
+    }
+
+    /** Also creates its namespace, whose deletion may have deleted the claim. */
     void createClaim(LocalVolume volume) throws IOException {
+        if (!hasNamespace(volume)) {
+            ObjectNode namespace = parse("{\"apiVersion\":\"v1\",\"kind\":\"Namespace\"}");
+            namespace.putObject("metadata").put("name", volume.volume().namespace());
+            api.create(NAMESPACES, namespace);
+        }
         api.create(collection(volume.volume().namespace(), "persistentvolumeclaims"), claim(volume));
+    }
+
+    /** Returns true if the volume's claim exists with another volume, and is now being deleted. */
+    boolean deleteClaimOfOtherVolume(LocalVolume volume) throws IOException {
+        boolean hasOther = findClaim(volume.volume().claimKey())
+                .filter(claim -> !List.of("", volume.volume().name()).contains(claim.at("/spec/volumeName").asString("")))
+                .isPresent();
+        if (hasOther) {
+            api.delete(collection(volume.volume().namespace(), "persistentvolumeclaims/" + volume.volume().claim()));
+        }
+        return hasOther;
+    }
+
+    void awaitClaimDeletion(LocalVolume volume) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        while (findClaim(volume.volume().claimKey()).filter(claim -> claim.path("metadata").has("deletionTimestamp")).isPresent()) {
+            if (System.nanoTime() - start > DELETION_TIMEOUT.toNanos()) {
+                throw new IOException("its previous claim is not deleted yet; delete the pods that use it, and the restore continues");
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
     }
 
     /** Creates the PersistentVolume for this node. A volume's node affinity is immutable, so one for another node is deleted first. */

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.server;
 
+import io.kvorum.files.DataMount;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.QueryParameters;
 import io.kvorum.http.client.ServerJson;
@@ -29,8 +30,10 @@ final class LocalVolumesEndpoint {
     private final LocalPathRoots roots;
     private final ReplacedDataUpkeep upkeep;
     private final ReplacedData store;
+    private final boolean isDrill;
 
-    LocalVolumesEndpoint(LocalPathRoots roots, ReplacedDataUpkeep upkeep) {
+    LocalVolumesEndpoint(LocalPathRoots roots, ReplacedDataUpkeep upkeep, boolean isDrill) {
+ this.isDrill = isDrill;
         this.roots = roots;
         this.upkeep = upkeep;
         this.store = upkeep.store();
@@ -44,6 +47,9 @@ final class LocalVolumesEndpoint {
                         LocalPathDirectory.below(root, query.first("folder").orElse("")))
                 .orElseGet(() -> LocalPathDirectory.of(query.first("in").orElse(""), name));
         roots.require(directory, exchange.method().equals("PUT"));
+        if (isDrill && DataMount.OF_HOST.reachesNetwork(directory.path())) {
+            throw new IllegalArgumentException("a restore drill changes nothing on the network file system of " + directory.root());
+        }
         long bytes = query.first("bytes").map(Long::parseLong).orElse(0L);
         BlockingFileOperations.Act act;
         switch (exchange.method()) {
@@ -75,7 +81,7 @@ final class LocalVolumesEndpoint {
             return;
         }
         Map<String, String> details = new TreeMap<>();
-        query.first("volume").ifPresent(volume -> details.put(Origin.VOLUME, volume));
+        query.first("volume").or(() -> DeletedVolumes.describe(directory)).ifPresent(volume -> details.put(Origin.VOLUME, volume));
         query.first("labels").ifPresent(labels -> details.put(Origin.CLAIM_LABELS, labels));
         boolean leavesDirectory = query.strictFlag("leave");
         if (leavesDirectory) {
@@ -106,7 +112,7 @@ final class LocalVolumesEndpoint {
         }
         List<KeptEntry> found = new CopyOnWriteArrayList<>();
         files.run(UUID.randomUUID().toString(), () -> {
-            roots.configured().forEach(store::register);
+            roots.configured().stream().filter(root -> !isDrill || !DataMount.OF_HOST.reachesNetwork(root)).forEach(store::register);
             List<KeptEntry> entries = store.list().stream()
                     .filter(entry -> claim.isEmpty() || entry.origin().subject().equals(claim))
                     .toList();

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.volume;
 
+import java.util.Optional;
 import io.kvorum.files.Directories;
 import io.kvorum.kubelet.linux.ProjectQuota;
 import io.kvorum.nodestate.replaced.EntryUsage;
@@ -31,6 +32,12 @@ public record DeletedVolumes(ReplacedData store) {
         String name = directory.root().relativize(directory.path()).toString();
         Matcher claim = CLAIM.matcher(name);
         return Origin.of(Origin.Kind.DELETED_VOLUME, claim.matches() ? claim.group(1) + "/" + claim.group(2) : name);
+    }
+
+    /** Derives the volume's name in the same way, which relates the data to its backups. */
+    public static Optional<String> describe(LocalPathDirectory directory) {
+        String volume = String.valueOf(directory.path().getFileName()).split("_", 2)[0];
+        return Optional.of(volume).filter(name -> name.matches("pvc-[-0-9a-f]{36}")).map("{\"metadata\":{\"name\":\"%s\"}}"::formatted);
     }
 
     /** Moves the directory into the store. An empty one is deleted. */

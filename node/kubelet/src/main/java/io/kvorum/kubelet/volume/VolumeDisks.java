@@ -22,11 +22,13 @@ public final class VolumeDisks implements NodeMonitor.Check {
     private final BlockingFileOperations files = new BlockingFileOperations(1, API_LIMIT);
     private final NodePaths paths;
     private final LocalPathRoots roots;
+    private final boolean isDrill;
 
     /** The paths of the ConfigMap, which remain while the API server is unavailable. */
     private List<Path> configured = List.of();
 
-    public VolumeDisks(NodePaths paths, LocalPathRoots roots) {
+    public VolumeDisks(NodePaths paths, LocalPathRoots roots, boolean isDrill) {
+ this.isDrill = isDrill;
         this.paths = paths;
         this.roots = roots;
     }
@@ -56,7 +58,8 @@ public final class VolumeDisks implements NodeMonitor.Check {
         }
         try {
             files.run("kept data", () -> {
-                others.forEach(new ReplacedData(paths.data(), InstantSource.system())::register);
+                // A drill must not age or erase what the site keeps.
+ others.stream().filter(root -> !isDrill || !DataMount.OF_HOST.reachesNetwork(root)).forEach(new ReplacedData(paths.data(), InstantSource.system())::register);
                 return true;
             });
         } catch (IOException _) {

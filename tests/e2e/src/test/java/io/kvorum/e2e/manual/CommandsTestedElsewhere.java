@@ -100,6 +100,7 @@ final class CommandsTestedElsewhere {
                         "k3s backup confirm-loss NAMESPACE/NAME",
                         "k3s backup confirm-token",
                         "k3s backup restore --cancel",
+"k3s backup list --deleted", "k3s backup erase", "k3s backup erase --claim NAMESPACE/NAME", "k3s backup erase --claim NAMESPACE/NAME --backups", "k3s backup restore KEPT --claim NAMESPACE/NAME --replace",
                         "k3s backup restore --claim NAMESPACE/NAME --replace",
                         "k3s backup restore --claim NAMESPACE/NAME --to-claim NAMESPACE/COPY",
                         "k3s backup restore --node LOST --to-node NODE",
