@@ -2,6 +2,7 @@ package io.kvorum.replicatedstorage;
 
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
+import io.kvorum.client.volume.KeptVolumes;
 import io.kvorum.model.GoDuration;
 import io.kvorum.model.Quantity;
 import io.kvorum.replication.ReplicatedVolume;
@@ -45,9 +46,10 @@ record ClassSettings(
     static ClassSettings of(StorageClass storageClass) {
         Map<String, String> values = new TreeMap<>(DEFAULTS);
         values.putAll(storageClass.getParameters());
+        values.remove(KeptVolumes.PARAMETER);
         if (values.size() > DEFAULTS.size() || !storageClass.getMountOptions().isEmpty()) {
             throw new IllegalArgumentException("the StorageClass supports no mountOptions, and only the parameters "
-                    + String.join(", ", DEFAULTS.keySet()));
+                    + String.join(", ", DEFAULTS.keySet()) + ", " + KeptVolumes.PARAMETER);
         }
         long rate =
                 Quantity.parse(values.getOrDefault("resyncRate", "")).amount().longValue();

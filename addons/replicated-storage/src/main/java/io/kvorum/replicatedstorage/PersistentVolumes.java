@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.kvorum.client.event.EventRecorder;
+import io.kvorum.client.volume.KeptVolumes;
 import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.replication.VolumePaths;
@@ -55,6 +56,7 @@ final class PersistentVolumes {
                 .withFinalizers(ReplicatedVolume.PROVISIONER)
                 .addToLabels(ReplicatedVolume.PROVISIONER, "true")
                 .addToAnnotations(VolumeAnnotations.PROVISIONED_BY, ReplicatedVolume.PROVISIONER)
+                .addToAnnotations(KeptVolumes.annotations(claim, storageClass))
                 .endMetadata()
                 .withNewSpec()
                 .withAccessModes(claim.getSpec().getAccessModes())

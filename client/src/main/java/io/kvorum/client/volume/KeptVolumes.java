@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.kvorum.client.Json;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Decides if the data of a deleted volume is kept for its grace period, and describes the volume for its restore. Pure functions. */
@@ -32,17 +34,23 @@ public final class KeptVolumes {
         return optsOut(claim) ? Map.of(CLAIM_OPTED_OUT, "true") : Map.of();
     }
 
-    public static boolean isKept(PersistentVolume volume) {
-        return isKept(volume, Optional.empty());
+    /** Decides by the annotations of a PersistentVolume alone. */
+    public static boolean isKept(JsonNode volume) {
+        return isKept(key -> volume.at("/metadata/annotations").path(key).stringValueOpt(), Optional.empty());
     }
 
     /** @param claimOptsOut see {@link #optsOut}; empty if the claim's last state is unknown */
     public static boolean isKept(PersistentVolume volume, Optional<Boolean> claimOptsOut) {
-        return VolumeAnnotations.of(volume, KEEP)
+        return isKept(key -> VolumeAnnotations.of(volume, key), claimOptsOut);
+    }
+
+    private static boolean isKept(Function<String, Optional<String>> annotations, Optional<Boolean> claimOptsOut) {
+        return annotations
+                .apply(KEEP)
                 .filter(value -> value.matches("true|false"))
                 .map(Boolean::parseBoolean)
-                .orElseGet(() -> !claimOptsOut.orElse(
-                        VolumeAnnotations.of(volume, CLAIM_OPTED_OUT).isPresent()));
+                .orElseGet(() ->
+                        !claimOptsOut.orElse(annotations.apply(CLAIM_OPTED_OUT).isPresent()));
     }
 
     /** Returns true for a claim with the annotation, and for that of a generic ephemeral volume. */

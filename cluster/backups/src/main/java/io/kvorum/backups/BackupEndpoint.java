@@ -1,12 +1,12 @@
 package io.kvorum.backups;
 
-import io.kvorum.backups.restore.KeptPlanner;
-import io.kvorum.backups.kept.KeptVolume;
 import io.kvorum.backups.kept.KeptData;
+import io.kvorum.backups.kept.KeptVolume;
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupKeys;
 import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.restore.CopySelector;
+import io.kvorum.backups.restore.KeptPlanner;
 import io.kvorum.backups.restore.RestoreOrder;
 import io.kvorum.backups.restore.RestorePlanner;
 import io.kvorum.backups.restore.RestoreRequest;
@@ -46,8 +46,7 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
             throw new RequestRejected(400, "the request is invalid: " + e.getOriginalMessage());
         }
         // Snapshots in S3 need the token too.
-        List<BackupTarget> targets =
-                request.operation().equals("confirm-token") ? List.of() : targets(request);
+        List<BackupTarget> targets = request.operation().equals("confirm-token") ? List.of() : targets(request);
         exchange.responseHeaders().set("Content-Type", "application/x-ndjson");
         try (OutputStream out = exchange.respond(200)) {
             var lines = new ProgressLines(out);
@@ -62,7 +61,7 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
     }
 
     private List<BackupTarget> targets(BackupRequest request) {
- String wanted = request.target();
+        String wanted = request.target();
         List<BackupTarget> targets = context.settings().targets().stream()
                 .filter(each -> wanted.isEmpty() || each.text().equals(wanted))
                 .toList();
@@ -115,9 +114,14 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
             case "restore" -> restore(order(request), targets, request.target().isEmpty(), isDryRun, progress);
             case "list-deleted" -> {
                 KeptData.Listing listing = kept.list("");
-                yield result("deleted", listing.entries().stream().map(KeptVolume::describe).toList(), listing.problems());
+                yield result(
+                        "deleted",
+                        listing.entries().stream().map(KeptVolume::describe).toList(),
+                        listing.problems());
             }
-            case "erase", "erase-with-backups" -> new ClaimErasure(context, kept, lock, progress).run(order(request).claims(), !request.operation().equals("erase"), isDryRun);
+            case "erase", "erase-with-backups" ->
+                new ClaimErasure(context, kept, lock, progress)
+                        .run(order(request).claims(), !request.operation().equals("erase"), isDryRun);
             case "cancel" ->
                 result(
                         "restores",
@@ -183,7 +187,12 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
         return results.toJson(name);
     }
 
-    ObjectNode restore(RestoreOrder order, List<BackupTarget> targets, boolean usesKeptData, boolean isDryRun, Consumer<String> progress)
+    ObjectNode restore(
+            RestoreOrder order,
+            List<BackupTarget> targets,
+            boolean usesKeptData,
+            boolean isDryRun,
+            Consumer<String> progress)
             throws IOException, InterruptedException {
         var keptPlanner = new KeptPlanner(order, kept, context.server().api(), progress);
         if (usesKeptData) {

@@ -1,7 +1,7 @@
 package io.kvorum.backups;
 
-import io.kvorum.backups.kept.KeptData;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.backups.kept.KeptData;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.backups.repository.RepositorySetup;

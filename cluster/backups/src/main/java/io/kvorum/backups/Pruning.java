@@ -55,7 +55,9 @@ record Pruning(BackupContext context, BackupCatalogue catalogue, Consumer<String
 
     /** Returns this cluster's backups that have the claim's data, or name its loss. */
     List<BackupManifest> backupsWith(String claim) throws IOException {
-        return catalogue.backupsOf(context.server().clusterId()).stream().filter(each -> !each.without(claim).equals(each)).toList();
+        return catalogue.backupsOf(context.server().clusterId()).stream()
+                .filter(each -> !each.without(claim).equals(each))
+                .toList();
     }
 
     /** Erases one claim's data from all backups, which keep the rest. A second run completes an interrupted one. */
@@ -71,7 +73,10 @@ record Pruning(BackupContext context, BackupCatalogue catalogue, Consumer<String
         List<String> problems = delete(originals, history, true);
         for (BackupManifest backup : originals.keySet()) {
             if (marks.containsKey(backup)) {
-                catalogue.hide(backup.without(claim), marks.get(backup).reason(), marks.get(backup).time());
+                catalogue.hide(
+                        backup.without(claim),
+                        marks.get(backup).reason(),
+                        marks.get(backup).time());
             }
         }
         return new BackupOperations.Outcome(List.copyOf(originals.keySet()), problems, List.of());

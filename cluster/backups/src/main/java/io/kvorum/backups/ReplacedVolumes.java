@@ -98,7 +98,8 @@ final class ReplacedVolumes implements AutoCloseable {
                     JsonNode problems = endpoint.restore(
                                     new RestoreOrder("", List.of(), node, "", "", false),
                                     context.settings().targets(),
-false, false,
+                                    false,
+                                    false,
                                     _ -> {})
                             .path("problems");
                     if (!problems.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.kvorum.drbd;
 
+import io.kvorum.client.volume.KeptVolumes;
 import io.kvorum.nodestate.replaced.Origin;
 import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.replication.ReplicationJson;
@@ -26,11 +27,7 @@ record CopyOrigin(String volume, @Nullable String description) {
 
     /** Returns true if the volume's owner has asked that it is erased when it is deleted. */
     boolean isNeverKept() {
-        return object().filter(object -> object.at("/metadata/annotations")
-                        .path("kvorum.io/keep-deleted")
-                        .asString("")
-                        .equals("false"))
-                .isPresent();
+        return !object().map(KeptVolumes::isKept).orElse(true);
     }
 
     /** @param isComplete true for the copy of a deleted volume that has all its writes */

@@ -69,20 +69,32 @@ record KeptSource(KeptEntry entry) {
 
     /** @param check throws to end the copy */
     void copyTo(StagedVolume staged, Runnable check) throws IOException, InterruptedException {
-        Command copy = Command.of(COPY_LIMIT, "cp", "-a", "--", entry.path() + "/.", staged.data().toString());
+        Command copy = Command.of(
+                COPY_LIMIT, "cp", "-a", "--", entry.path() + "/.", staged.data().toString());
         if (isImage()) {
             Path mountPoint = VolumePaths.RUN.resolve("kept");
             Directories.createPrivate(mountPoint);
             String image = entry.origin().details().getOrDefault(Origin.IMAGE, VolumePaths.DATA);
             copy = Command.of(
-                    COPY_LIMIT, "unshare", "--mount", "--propagation", "slave", "sh", "-ec", COPY_FROM_IMAGE, "sh",
+                    COPY_LIMIT,
+                    "unshare",
+                    "--mount",
+                    "--propagation",
+                    "slave",
+                    "sh",
+                    "-ec",
+                    COPY_FROM_IMAGE,
+                    "sh",
                     (Files.isDirectory(entry.path()) ? entry.path().resolve(image) : entry.path()).toString(),
-                    mountPoint.toString(), VolumePaths.DATA, staged.data().toString());
+                    mountPoint.toString(),
+                    VolumePaths.DATA,
+                    staged.data().toString());
         }
         Command.Outcome outcome = copy.withEnvironment(Map.of("PATH", Command.SYSTEM_PATH)).stream(_ -> {}, check);
         // An erasure begins with a rename, so the copy of an entry that still exists is complete.
         if (!outcome.succeeded() || !Files.exists(entry.path())) {
-            throw new BackupFailed("failed to copy %s: %s".formatted(entry.path(), outcome.errors().strip()));
+            throw new BackupFailed("failed to copy %s: %s"
+                    .formatted(entry.path(), outcome.errors().strip()));
         }
     }
 }

@@ -21,8 +21,8 @@ import java.util.UUID;
  */
 record StagedVolume(Path volume, Path staging, String kept) {
     static StagedVolume of(Path volume, String restoreId) {
- return of(volume, restoreId, "");
- }
+        return of(volume, restoreId, "");
+    }
 
     static StagedVolume of(Path volume, String restoreId, String kept) {
         return new StagedVolume(volume, volume.resolveSibling(".restore-" + UUID.fromString(restoreId)), kept);

@@ -1,10 +1,9 @@
 package io.kvorum.volumebackup;
 
-import io.kvorum.kubelet.volume.DeletedVolumes;
-import java.util.Optional;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.files.Directories;
 import io.kvorum.kubelet.linux.ProjectQuota;
+import io.kvorum.kubelet.volume.DeletedVolumes;
 import io.kvorum.kubelet.volume.LocalPathDirectories;
 import io.kvorum.kubelet.volume.LocalPathDirectory;
 import io.kvorum.nodestate.replaced.Origin;
@@ -22,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Restores volumes. A directory appears only when it is complete, and its pods wait until then. Not thread-safe. */
 final class VolumeRestore {
@@ -32,7 +32,7 @@ final class VolumeRestore {
     private final ReplacedData replaced;
 
     VolumeRestore(JobContext context, ReplacedData replaced) {
- this.replaced = replaced;
+        this.replaced = replaced;
         this.context = context;
     }
 
@@ -95,7 +95,11 @@ final class VolumeRestore {
     List<VolumeResult> setAside() throws IOException {
         List<VolumeResult> results = new ArrayList<>();
         for (NodeJob.Item item : context.items()) {
-            new DeletedVolumes(replaced).keep(context.locate(item), Origin.of(Origin.Kind.REPLACED_VOLUME, item.volume().claimKey()), request(item).id());
+            new DeletedVolumes(replaced)
+                    .keep(
+                            context.locate(item),
+                            Origin.of(Origin.Kind.REPLACED_VOLUME, item.volume().claimKey()),
+                            request(item).id());
             results.add(VolumeResult.of(item.volume().name(), ""));
         }
         return results;
@@ -167,7 +171,9 @@ final class VolumeRestore {
         DiskReserve reserve = root.startsWith(VolumePaths.RUN)
                 ? DiskReserve.NONE
                 : DiskReserve.STANDARD.above(context.host().disk());
-        Optional<KeptSource> kept = request(item).kept().isEmpty() ? Optional.empty() : Optional.of(KeptSource.find(replaced, request(item).kept()));
+        Optional<KeptSource> kept = request(item).kept().isEmpty()
+                ? Optional.empty()
+                : Optional.of(KeptSource.find(replaced, request(item).kept()));
         if (kept.isPresent() && kept.get().tryMove(staged, item.volume(), root, reserve)) {
             staged.markComplete();
             return;
@@ -176,14 +182,19 @@ final class VolumeRestore {
         if (!Files.exists(staged.data(), LinkOption.NOFOLLOW_LINKS)) {
             long bytes = kept.map(KeptSource::bytes).orElse(request(item).bytes());
             // The claim's kept data may be newer than what is restored.
-            replaced.makeRoom(root, bytes, reserve.reservedOf(root.toFile().getTotalSpace()), entry -> !entry.origin().subject().equals(item.volume().claimKey()));
+            replaced.makeRoom(
+                    root,
+                    bytes,
+                    reserve.reservedOf(root.toFile().getTotalSpace()),
+                    entry -> !entry.origin().subject().equals(item.volume().claimKey()));
             reserve.require(root, bytes);
             LocalPathDirectories.make(
                     new LocalPathDirectory(staged.target(), staged.data()),
                     item.volume().capacityBytes());
         }
         if (kept.isPresent()) {
-            context.progress().accept("copying the kept data of " + item.volume().claimKey());
+            context.progress()
+                    .accept("copying the kept data of " + item.volume().claimKey());
             kept.get().copyTo(staged, () -> reserve.require(root, 0));
         } else if (!request(item).snapshot().isEmpty()) {
             context.restic(item)
@@ -209,7 +220,8 @@ final class VolumeRestore {
     }
 
     private StagedVolume staged(NodeJob.Item item) throws IOException {
-        return StagedVolume.of(context.directory(item), request(item).id(), request(item).kept());
+        return StagedVolume.of(
+                context.directory(item), request(item).id(), request(item).kept());
     }
 
     private static NodeJob.Restore request(NodeJob.Item item) {

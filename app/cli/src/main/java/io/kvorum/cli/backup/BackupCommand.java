@@ -83,7 +83,9 @@ public final class BackupCommand extends CommandGroup {
         @Override
         public Integer call() {
             if (listsDeleted) {
-                flags.require(name.isEmpty() && !listsHidden && !flags.namesTarget(), "--deleted takes no name, target or --hidden");
+                flags.require(
+                        name.isEmpty() && !listsHidden && !flags.namesTarget(),
+                        "--deleted takes no name, target or --hidden");
                 return flags.output().deleted(flags.send("list-deleted", ""), "");
             }
             return flags.output()
@@ -162,12 +164,19 @@ public final class BackupCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "erase", mixinStandardHelpOptions = true, description = "Erase the kept data of a deleted claim now. This cannot be undone.")
+    @Command(
+            name = "erase",
+            mixinStandardHelpOptions = true,
+            description = "Erase the kept data of a deleted claim now. This cannot be undone.")
     static final class Erase implements Callable<Integer> {
         @Mixin
         private BackupFlags flags;
 
-        @Option(names = "--claim", paramLabel = "NAMESPACE/NAME", required = true, description = "Claim whose data to erase. Repeatable.")
+        @Option(
+                names = "--claim",
+                paramLabel = "NAMESPACE/NAME",
+                required = true,
+                description = "Claim whose data to erase. Repeatable.")
         private List<String> claims = new ArrayList<>();
 
         @Option(names = "--backups", description = "Also erase the claim's data from all backups in all targets.")
@@ -180,8 +189,10 @@ public final class BackupCommand extends CommandGroup {
         public Integer call() {
             flags.require(!flags.namesTarget(), "erase applies to all targets");
             RestoreOrder order = flags.parsed(() -> new RestoreOrder("", claims, "", "", "", false));
-            return flags.output().deleted(flags.send(erasesBackups ? "erase-with-backups" : "erase", "", isDryRun, null, order),
-                    isDryRun ? "Nothing was changed." : "The listed data was erased.");
+            return flags.output()
+                    .deleted(
+                            flags.send(erasesBackups ? "erase-with-backups" : "erase", "", isDryRun, null, order),
+                            isDryRun ? "Nothing was changed." : "The listed data was erased.");
         }
     }
 

@@ -54,9 +54,18 @@ record BackupOutput(OutputFormat format, PrintWriter out, PrintWriter err) {
             if (result.path("deleted").isEmpty()) {
                 out.println("No kept data was found.");
             } else {
-                table(List.of("Name", "Claim", "Kind", "Node", "Since", "Left", "Size"),
-                        result.path("deleted").valueStream().map(entry -> List.of(text(entry, "name"), text(entry, "claim"), text(entry, "kind"),
-                                text(entry, "node"), text(entry, "time"), text(entry, "hoursLeft") + " h", size(entry.path("bytes").asLong()))));
+                table(
+                        List.of("Name", "Claim", "Kind", "Node", "Since", "Left", "Size"),
+                        result.path("deleted")
+                                .valueStream()
+                                .map(entry -> List.of(
+                                        text(entry, "name"),
+                                        text(entry, "claim"),
+                                        text(entry, "kind"),
+                                        text(entry, "node"),
+                                        text(entry, "time"),
+                                        text(entry, "hoursLeft") + " h",
+                                        size(entry.path("bytes").asLong()))));
                 conclusion.lines().forEach(out::println);
             }
             result.path("notes").forEach(note -> out.println(note.asString()));
@@ -98,8 +107,7 @@ record BackupOutput(OutputFormat format, PrintWriter out, PrintWriter err) {
                     result.path("restores").valueStream().map(BackupOutput::restoreRow));
             out.println(conclusion);
             if (result.findValuesAsString("action").contains(VolumeResult.REPLACED)) {
-                out.println(
-                        "The replaced data is kept for 7 days; see k3s backup list --deleted.");
+                out.println("The replaced data is kept for 7 days; see k3s backup list --deleted.");
             }
         });
     }

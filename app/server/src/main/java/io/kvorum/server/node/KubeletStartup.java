@@ -250,7 +250,10 @@ public final class KubeletStartup {
         kubelet.addChecksTo(monitor);
         monitor.measure(
                 NodeMonitor.Schedule.every(Duration.ofMinutes(1)),
-                new VolumeDisks(kubelet.config().paths(), kubelet.volumeHost().roots(), kubelet.config().isDrill()));
+                new VolumeDisks(
+                        kubelet.config().paths(),
+                        kubelet.volumeHost().roots(),
+                        kubelet.config().isDrill()));
         var host = new Prerequisites(Path.of("/"), programs(node));
         monitor.measure(NodeMonitor.Schedule.every(Duration.ofHours(6)), host::problems);
         if (RuntimeStartup.endpoints(node.runtime()).runtime().isEmpty()) {

@@ -65,7 +65,8 @@ public record NodeJob(Kind kind, List<Item> items, long limitSeconds) {
             long bytes,
             Existing existing,
             @Nullable DataPosition saved,
-            boolean isOfSite, String kept) {
+            boolean isOfSite,
+            String kept) {
         /** Returns true if a directory at this position has the saved data or its continuation. */
         public boolean isContinuedBy(Optional<DataPosition> position) {
             return saved == null

@@ -46,7 +46,10 @@ public record KeptData(SiteInventory site, BinaryOperator<String> kubelets) {
 
     /** Keeps the entry from giving way, until the restore's clean-up. */
     public void hold(KeptVolume entry) {
-        kubelets.apply("POST", path(entry.node(), entry.item().origin().subject()) + "&path=" + encoded(entry.item().path()));
+        var _ = kubelets.apply(
+                "POST",
+                path(entry.node(), entry.item().origin().subject()) + "&path="
+                        + encoded(entry.item().path()));
     }
 
     private Listing onAllNodes(String method, String claim) throws IOException, InterruptedException {
@@ -75,8 +78,10 @@ public record KeptData(SiteInventory site, BinaryOperator<String> kubelets) {
         Set<String> ids = new HashSet<>();
         return new Listing(
                 entries.stream()
-                        .filter(entry -> entry.isTrusted() || !shared.contains(entry.item().path()))
-                        .sorted(Comparator.comparingInt((KeptVolume entry) -> entry.item().hours())
+                        .filter(entry -> entry.isTrusted()
+                                || !shared.contains(entry.item().path()))
+                        .sorted(Comparator.comparingInt(
+                                        (KeptVolume entry) -> entry.item().hours())
                                 .thenComparing(entry -> entry.item().time(), Comparator.reverseOrder())
                                 .thenComparing(KeptVolume::node))
                         .filter(entry -> ids.add(entry.id()))

@@ -1,6 +1,5 @@
 package io.kvorum.backups.kept;
 
-import java.time.temporal.ChronoUnit;
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.client.volume.KeptVolumes;
 import io.kvorum.client.volume.VolumeAnnotations;
@@ -12,6 +11,7 @@ import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.replication.VolumePaths;
 import io.kvorum.restic.BackupFailed;
 import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,15 +39,26 @@ public record KeptVolume(String id, String node, boolean isTrusted, KeptItem ite
     /** @throws RuntimeException if the node's description is invalid */
     public static KeptVolume of(String node, boolean isTrusted, KeptItem item) {
         JsonNode described = JsonMapper.shared().readTree(item.origin().detail(Origin.VOLUME));
-        boolean isShared = isTrusted && item.origin().kind() != Origin.Kind.REPLICATED_COPY && described.has("spec") && !described.path("spec").has("nodeAffinity");
+        boolean isShared = isTrusted
+                && item.origin().kind() != Origin.Kind.REPLICATED_COPY
+                && described.has("spec")
+                && !described.path("spec").has("nodeAffinity");
         String id = PREFIX + Sha256.hex((isShared ? "" : node) + item.path()).substring(0, 10);
         ObjectNode object = JsonMapper.shared().createObjectNode();
         ObjectNode metadata = object.putObject("metadata")
                 .put("name", described.at("/metadata/name").asString(id))
-                .put("creationTimestamp", described.at("/metadata/creationTimestamp").asString(item.time().toString()));
+                .put(
+                        "creationTimestamp",
+                        described
+                                .at("/metadata/creationTimestamp")
+                                .asString(item.time().toString()));
         ObjectNode annotations = metadata.putObject("annotations");
         for (String key : List.of(VolumeAnnotations.DATA_ORIGIN, KeptVolumes.KEEP)) {
-            described.at("/metadata/annotations").path(key).stringValueOpt().ifPresent(value -> annotations.put(key, value));
+            described
+                    .at("/metadata/annotations")
+                    .path(key)
+                    .stringValueOpt()
+                    .ifPresent(value -> annotations.put(key, value));
         }
         ObjectNode spec = commonSpec(described.path("spec"), item);
         object.set("spec", spec);
@@ -57,9 +68,12 @@ public record KeptVolume(String id, String node, boolean isTrusted, KeptItem ite
             spec.putObject("local").put("path", VolumePaths.data(id).toString());
             require(spec, "kubernetes.io/os", "linux");
         } else {
-            annotations.put(VolumeAnnotations.PROVISIONED_BY, "rancher.io/local-path").put(LocalVolume.NODE, node);
+            annotations
+                    .put(VolumeAnnotations.PROVISIONED_BY, "rancher.io/local-path")
+                    .put(LocalVolume.NODE, node);
             // The top of the storage path is on the entry's disk, and in no tenant's directory.
-            String path = Path.of(item.path()).resolve("../../" + id).normalize().toString();
+            String path =
+                    Path.of(item.path()).resolve("../../" + id).normalize().toString();
             if (described.path("spec").has("hostPath")) {
                 spec.putObject("hostPath").put("path", path).put("type", isShared ? "Directory" : "DirectoryOrCreate");
             } else {
@@ -74,7 +88,11 @@ public record KeptVolume(String id, String node, boolean isTrusted, KeptItem ite
                 .readTree(item.origin().detail(Origin.CLAIM_LABELS))
                 .forEachEntry((key, value) -> labels.put(key, value.asString("")));
         return new KeptVolume(
-                id, node, isTrusted, item, LocalVolume.of(object).orElseThrow().withClaim(labels, false).on(node));
+                id,
+                node,
+                isTrusted,
+                item,
+                LocalVolume.of(object).orElseThrow().withClaim(labels, false).on(node));
     }
 
     /** The defaults are for data without a description, such as the data that a restore has replaced. */
@@ -85,10 +103,18 @@ public record KeptVolume(String id, String node, boolean isTrusted, KeptItem ite
                 .put("volumeMode", "Filesystem")
                 .put(
                         "storageClassName",
-                        described.path("storageClassName").asString(
-                                item.origin().kind() == Origin.Kind.REPLICATED_COPY ? ReplicatedVolume.CLASS : "local-path"));
+                        described
+                                .path("storageClassName")
+                                .asString(
+                                        item.origin().kind() == Origin.Kind.REPLICATED_COPY
+                                                ? ReplicatedVolume.CLASS
+                                                : "local-path"));
         spec.putObject("capacity")
-                .put("storage", described.at("/capacity/storage").asString(Long.toString(Math.max(DEFAULT_CAPACITY_BYTES, 2 * item.bytes()))));
+                .put(
+                        "storage",
+                        described
+                                .at("/capacity/storage")
+                                .asString(Long.toString(Math.max(DEFAULT_CAPACITY_BYTES, 2 * item.bytes()))));
         if (described.path("accessModes").isArray()) {
             spec.set("accessModes", described.path("accessModes"));
         } else {
@@ -119,7 +145,8 @@ public record KeptVolume(String id, String node, boolean isTrusted, KeptItem ite
     }
 
     public boolean wasDeleted() {
-        return item.origin().kind() == Origin.Kind.DELETED_VOLUME || item.origin().kind() == Origin.Kind.REPLICATED_COPY;
+        return item.origin().kind() == Origin.Kind.DELETED_VOLUME
+                || item.origin().kind() == Origin.Kind.REPLICATED_COPY;
     }
 
     public boolean isOutdated() {
@@ -127,11 +154,13 @@ public record KeptVolume(String id, String node, boolean isTrusted, KeptItem ite
     }
 
     private String kind() {
-        return (isOutdated() ? "outdated " : "") + item.origin().kind().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        return (isOutdated() ? "outdated " : "")
+                + item.origin().kind().name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
     public String summary() {
-        return "%s (%s on %s, %d KiB, %s)".formatted(id, kind(), node, item.bytes() >> 10, item.time().truncatedTo(ChronoUnit.SECONDS));
+        return "%s (%s on %s, %d KiB, %s)"
+                .formatted(id, kind(), node, item.bytes() >> 10, item.time().truncatedTo(ChronoUnit.SECONDS));
     }
 
     /** Returns a row of {@code k3s backup list --deleted}. */

@@ -1,8 +1,8 @@
 package io.kvorum.backups.repository;
 
-import io.kvorum.files.Directories;
 import io.kvorum.backups.storage.Location;
 import io.kvorum.backups.storage.OpenTarget;
+import io.kvorum.files.Directories;
 import io.kvorum.nodestate.replaced.Erasure;
 import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.restic.BackupFailed;

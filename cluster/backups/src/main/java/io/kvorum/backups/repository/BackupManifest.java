@@ -73,8 +73,13 @@ public record BackupManifest(
 
     /** Returns this backup as if the claim had never existed. */
     public BackupManifest without(String claim) {
-        BackupManifest rest = withVolumes(volumes.stream().filter(each -> !each.claim().equals(claim)).toList());
-        return context == null ? rest : rest.with(context.withLosses(context.losses().stream().filter(loss -> !loss.claim().equals(claim)).toList()));
+        BackupManifest rest = withVolumes(
+                volumes.stream().filter(each -> !each.claim().equals(claim)).toList());
+        return context == null
+                ? rest
+                : rest.with(context.withLosses(context.losses().stream()
+                        .filter(loss -> !loss.claim().equals(claim))
+                        .toList()));
     }
 
     public BackupManifest with(Context other) {

@@ -40,7 +40,8 @@ public final class KeptPlanner {
         }
         for (String claim : order.claims()) {
             for (String volume : new PendingDeletions(objects.api(), claim).await()) {
-                notes.accept("note: the volume %s of %s is not deleted yet, and may have newer data".formatted(volume, claim));
+                notes.accept("note: the volume %s of %s is not deleted yet, and may have newer data"
+                        .formatted(volume, claim));
             }
             KeptData.Listing listing = kept.list(claim);
             listing.problems().forEach(problem -> notes.accept("note: " + problem));
@@ -55,16 +56,21 @@ public final class KeptPlanner {
 
     /** Returns empty if the claim is to be restored from its backup. */
     Optional<RestoreRequest> plan(String claim, Optional<CopySelector.Copy> backup) throws IOException {
-        List<KeptVolume> own = entries.stream().filter(each -> each.item().origin().subject().equals(claim)).toList();
+        List<KeptVolume> own = entries.stream()
+                .filter(each -> each.item().origin().subject().equals(claim))
+                .toList();
         Optional<KeptVolume> entry = KeptVolume.isId(order.backup())
                 ? Optional.of(own.stream()
                         .filter(each -> each.id().equals(order.backup()))
                         .findFirst()
-                        .orElseThrow(() -> new BackupFailed("no reachable node keeps %s for %s; see k3s backup list --deleted".formatted(order.backup(), claim))))
+                        .orElseThrow(() ->
+                                new BackupFailed("no reachable node keeps %s for %s; see k3s backup list --deleted"
+                                        .formatted(order.backup(), claim))))
                 : new KeptSelector(claim, own, boundVolume(objects.findClaim(claim), claim), notes).select(backup);
         if (entry.isEmpty()) {
             if (!own.isEmpty()) {
-                notes.accept("note: %s also has kept data, such as %s".formatted(claim, own.getFirst().summary()));
+                notes.accept("note: %s also has kept data, such as %s"
+                        .formatted(claim, own.getFirst().summary()));
             }
             return Optional.empty();
         }
@@ -74,20 +80,26 @@ public final class KeptPlanner {
 
     private RestoreRequest request(KeptVolume entry, String claim) throws IOException {
         if (!order.toNode().isEmpty() && !order.toNode().equals(entry.node())) {
-            throw new BackupFailed("%s can be restored only on its node; omit --to-node, or name a backup".formatted(entry.summary()));
+            throw new BackupFailed(
+                    "%s can be restored only on its node; omit --to-node, or name a backup".formatted(entry.summary()));
         }
         String wanted = order.toClaim().isEmpty() ? claim : order.toClaim();
         Optional<ObjectNode> existing = objects.findClaim(wanted);
         boolean createsClaim = existing.isEmpty();
         LocalVolume destination;
         if (existing.filter(each -> !volumeName(each).isEmpty()).isPresent()) {
-            destination = boundVolume(existing, wanted).orElseThrow(() -> new BackupFailed(
-                    "the claim %s has no local-path or replicated volume; restore under another name with --to-claim".formatted(wanted)));
+            destination = boundVolume(existing, wanted)
+                    .orElseThrow(() -> new BackupFailed(
+                            "the claim %s has no local-path or replicated volume; restore under another name with --to-claim"
+                                    .formatted(wanted)));
             checkReplacement(entry, destination, existing.orElseThrow());
             // Such a volume cannot follow the data to its node, so the claim gets a new one.
-            if (!destination.node().equals(entry.node()) && (destination.hasCopies() || destination.volume().isStatic())) {
+            if (!destination.node().equals(entry.node())
+                    && (destination.hasCopies() || destination.volume().isStatic())) {
                 LocalVolume model = destination.hasCopies() ? destination : entry.source();
-                destination = VolumeObjects.newVolume(model, wanted, existing).withClaim(destination.claimLabels(), false).on(entry.node());
+                destination = VolumeObjects.newVolume(model, wanted, existing)
+                        .withClaim(destination.claimLabels(), false)
+                        .on(entry.node());
                 createsClaim = true;
             }
         } else {
@@ -99,22 +111,29 @@ public final class KeptPlanner {
         return RestoreRequest.of(
                 RestoreRequest.Source.of(entry),
                 // The data of another claim is a copy, which starts its own history.
-                destination.withOrigin(wanted.equals(claim) ? entry.source().origin() : destination.volume().name()),
+                destination.withOrigin(
+                        wanted.equals(claim)
+                                ? entry.source().origin()
+                                : destination.volume().name()),
                 entry.node(),
-                RestoreRequest.Options.ofCommand(order.replace() ? NodeJob.Existing.REPLACE : NodeJob.Existing.REJECT, createsClaim));
+                RestoreRequest.Options.ofCommand(
+                        order.replace() ? NodeJob.Existing.REPLACE : NodeJob.Existing.REJECT, createsClaim));
     }
 
     private void checkReplacement(KeptVolume entry, LocalVolume volume, ObjectNode claim) throws IOException {
         String name = volume.volume().claimKey();
-        boolean isElsewhere = !volume.node().equals(entry.node()) && !volume.volume().isShared();
+        boolean isElsewhere =
+                !volume.node().equals(entry.node()) && !volume.volume().isShared();
         if (claim.path("metadata").has("deletionTimestamp")) {
             throw new BackupFailed("the claim %s is being deleted; delete the pods that use it first".formatted(name));
         }
-        if (volume.volume().isShared() && !objects.podsElsewhere(volume, entry.node()).isEmpty()) {
+        if (volume.volume().isShared()
+                && !objects.podsElsewhere(volume, entry.node()).isEmpty()) {
             throw new BackupFailed("pods on other nodes than %s use %s; stop them first".formatted(entry.node(), name));
         }
         if (isElsewhere && !order.replace()) {
-            throw new BackupFailed("%s has a new volume on %s; add --replace to use the kept data instead".formatted(name, volume.node()));
+            throw new BackupFailed("%s has a new volume on %s; add --replace to use the kept data instead"
+                    .formatted(name, volume.node()));
         }
     }
 
@@ -122,7 +141,8 @@ public final class KeptPlanner {
     private Optional<LocalVolume> boundVolume(Optional<ObjectNode> claim, String key) throws IOException {
         String name = claim.map(KeptPlanner::volumeName).orElse("");
         return site.volumes().stream()
-                .filter(each -> each.volume().name().equals(name) && each.volume().claimKey().equals(key))
+                .filter(each -> each.volume().name().equals(name)
+                        && each.volume().claimKey().equals(key))
                 .findFirst();
     }
 

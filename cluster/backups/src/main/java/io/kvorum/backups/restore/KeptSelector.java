@@ -1,6 +1,5 @@
 package io.kvorum.backups.restore;
 
-import java.util.function.Consumer;
 import io.kvorum.backups.kept.KeptVolume;
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.SiteInventory;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,7 +33,8 @@ record KeptSelector(String claim, List<KeptVolume> entries, Optional<LocalVolume
         List<KeptVolume> deleted = deletedVolumes().stream()
                 .filter(entry -> !entry.isOutdated() || backup.isEmpty())
                 .toList();
-        if (deleted.size() == 1 && backup.map(copy -> supersedes(deleted.getFirst(), copy)).orElse(true)) {
+        if (deleted.size() == 1
+                && backup.map(copy -> supersedes(deleted.getFirst(), copy)).orElse(true)) {
             return Optional.of(deleted.getFirst());
         }
         if (entries.isEmpty() || (deleted.isEmpty() && backup.isPresent())) {
@@ -46,25 +47,35 @@ record KeptSelector(String claim, List<KeptVolume> entries, Optional<LocalVolume
                 .forEach(entry -> choices.add(entry.summary()));
         backup.ifPresent(copy -> {
             choices.add("the backup %s (%d KiB, saved at %s)"
-                    .formatted(copy.source().backup(), copy.source().bytes() >> 10, copy.source().time()));
+                    .formatted(
+                            copy.source().backup(),
+                            copy.source().bytes() >> 10,
+                            copy.source().time()));
             choices.addAll(copy.alternatives());
         });
         choices.forEach(choice -> notes.accept("candidate: " + choice));
-        throw new BackupFailed("name the data to restore, as in: k3s backup restore %s --claim %s".formatted(
-                (deleted.isEmpty() ? entries.getFirst() : deleted.getLast()).id(), claim));
+        throw new BackupFailed("name the data to restore, as in: k3s backup restore %s --claim %s"
+                .formatted((deleted.isEmpty() ? entries.getFirst() : deleted.getLast()).id(), claim));
     }
 
     /** Returns the best entry of each deleted volume whose data does not continue in the live one, the latest volume first. */
     private List<KeptVolume> deletedVolumes() {
-        Comparator<KeptVolume> better = Comparator.comparing((KeptVolume entry) -> entry.source().created())
+        Comparator<KeptVolume> better = Comparator.comparing(
+                        (KeptVolume entry) -> entry.source().created())
                 .thenComparing(entry -> !entry.isOutdated())
-                .thenComparing(entry -> live.filter(volume -> volume.node().equals(entry.node())).isPresent())
+                .thenComparing(entry -> live.filter(volume -> volume.node().equals(entry.node()))
+                        .isPresent())
                 .thenComparing(KeptVolume::isTrusted);
         return entries.stream()
                 .filter(KeptVolume::wasDeleted)
-                .filter(entry -> live.filter(volume -> volume.origin().equals(entry.source().origin())).isEmpty())
+                .filter(entry -> live.filter(
+                                volume -> volume.origin().equals(entry.source().origin()))
+                        .isEmpty())
                 .collect(Collectors.toMap(
-                        entry -> entry.source().origin(), Function.identity(), BinaryOperator.maxBy(better), TreeMap::new))
+                        entry -> entry.source().origin(),
+                        Function.identity(),
+                        BinaryOperator.maxBy(better),
+                        TreeMap::new))
                 .values()
                 .stream()
                 .sorted(better.reversed())
@@ -75,7 +86,9 @@ record KeptSelector(String claim, List<KeptVolume> entries, Optional<LocalVolume
     private static boolean supersedes(KeptVolume entry, CopySelector.Copy backup) {
         LocalVolume saved = backup.saved().source();
         long bytes = entry.item().bytes();
-        boolean hasShrunk = bytes > 0 && backup.source().bytes() >= MIN_COMPARED_BYTES && bytes <= backup.source().bytes() / 4;
+        boolean hasShrunk = bytes > 0
+                && backup.source().bytes() >= MIN_COMPARED_BYTES
+                && bytes <= backup.source().bytes() / 4;
         return saved.origin().equals(entry.source().origin())
                 && backup.alternatives().isEmpty()
                 && !hasShrunk

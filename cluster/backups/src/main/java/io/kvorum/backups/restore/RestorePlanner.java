@@ -31,8 +31,13 @@ public final class RestorePlanner {
     private final VolumeObjects objects;
     private final KeptPlanner kept;
 
-    public RestorePlanner(RestoreOrder order, List<CopySelector.Target> targets, SiteInventory site, ClusterApi api, KeptPlanner kept) {
- this.kept = kept;
+    public RestorePlanner(
+            RestoreOrder order,
+            List<CopySelector.Target> targets,
+            SiteInventory site,
+            ClusterApi api,
+            KeptPlanner kept) {
+        this.kept = kept;
         this.order = order;
         this.targets = targets;
         this.site = site;

@@ -1,6 +1,5 @@
 package io.kvorum.backups.restore;
 
-import java.time.temporal.ChronoUnit;
 import io.kvorum.backups.kept.KeptVolume;
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.repository.BackupManifest;
@@ -9,6 +8,7 @@ import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.restic.job.NodeJob;
 import io.kvorum.restic.job.VolumeResult;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
@@ -49,7 +49,13 @@ public record RestoreRequest(
         private static final String KEPT = "kept";
 
         static Source of(KeptVolume entry) {
-            return new Source(KEPT, entry.id(), entry.item().path(), entry.item().time().truncatedTo(ChronoUnit.SECONDS), entry.isOutdated() ? "outdated" : "complete", entry.item().bytes());
+            return new Source(
+                    KEPT,
+                    entry.id(),
+                    entry.item().path(),
+                    entry.item().time().truncatedTo(ChronoUnit.SECONDS),
+                    entry.isOutdated() ? "outdated" : "complete",
+                    entry.item().bytes());
         }
 
         boolean namesKeptData() {
@@ -161,11 +167,12 @@ public record RestoreRequest(
                 && !destination.hasCopies();
         return new NodeJob.Restore(
                 id,
-source.namesKeptData() ? Source.KEPT : saved.snapshot(),
+                source.namesKeptData() ? Source.KEPT : saved.snapshot(),
                 source.bytes(),
                 isForeign ? NodeJob.Existing.REPLACE : options.existing(),
                 options.checksLineage() ? saved.position() : null,
-options.retried(), source.namesKeptData() ? source.volume() : "");
+                options.retried(),
+                source.namesKeptData() ? source.volume() : "");
     }
 
     public String planLine() {

@@ -1,7 +1,6 @@
 package io.kvorum.backups.restore;
 
 import io.kvorum.backups.node.LocalVolume;
-import java.util.Objects;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.PerNode;
 import io.kvorum.backups.node.SiteInventory;
@@ -21,6 +20,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -85,7 +85,9 @@ final class RestoreRunner {
                                 opened.started(
                                         "backup target", parts.catalogues().open(new BackupTarget(target))));
                     }
-                    NodeJobs.Assignment assignment = request.source().namesKeptData() ? withoutData(request) : assignment(request, Objects.requireNonNull(catalogues.get(target)));
+                    NodeJobs.Assignment assignment = request.source().namesKeptData()
+                            ? withoutData(request)
+                            : assignment(request, Objects.requireNonNull(catalogues.get(target)));
                     String owner = request.destination().hasCopies()
                             ? new ReplicatedDestination(parts.api(), request.destination())
                                     .prepare(request, parts.site())
@@ -211,8 +213,12 @@ final class RestoreRunner {
     /** The claim was created again on another node. If this fails, the directory stays there, and is reported. */
     private void setPreviousDirectoryAside(RestoreRequest request) throws IOException, InterruptedException {
         LocalVolume previous = request.destination();
-        if (request.source().namesKeptData() && !previous.node().equals(request.node()) && !previous.hasCopies() && !previous.volume().isShared()
-                && !previous.volume().isStatic() && parts.site().isReady(previous.node())) {
+        if (request.source().namesKeptData()
+                && !previous.node().equals(request.node())
+                && !previous.hasCopies()
+                && !previous.volume().isShared()
+                && !previous.volume().isStatic()
+                && parts.site().isReady(previous.node())) {
             parts.jobs().run(previous.node(), NodeJob.Kind.SET_ASIDE, List.of(withoutData(request)), progress);
         }
     }

@@ -1,6 +1,5 @@
 package io.kvorum.backups.restore;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.backups.repository.CatalogueSource;
@@ -77,7 +76,7 @@ public final class Restores implements AutoCloseable {
         return lock.call(progress, () -> {
             adoptSnapshot();
             parts.queue().update(queue -> queue.with(requests));
- task.wake();
+            task.wake();
             return new RestoreRunner(parts, progress).run(requests);
         });
     }
@@ -187,7 +186,8 @@ public final class Restores implements AutoCloseable {
             boolean canRun = switch (request.stage()) {
                 case PLANNED -> false;
                 case DOWNLOAD ->
-                    (request.source().namesKeptData() || targets.contains(request.source().target()))
+                    (request.source().namesKeptData()
+                                    || targets.contains(request.source().target()))
                             && (isReady.orElse(false) || !request.options().retried());
                 case MOVE -> true;
                 case CLEAN_UP -> isReady.orElse(true);

@@ -1,6 +1,5 @@
 package io.kvorum.backups.restore;
 
-import java.time.Duration;
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.client.volume.VolumeAnnotations;
@@ -8,6 +7,7 @@ import io.kvorum.replication.VolumePaths;
 import io.kvorum.supervisor.ClusterApi;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,19 +86,25 @@ record VolumeObjects(ClusterApi api) {
     /** Returns true if the volume's claim exists with another volume, and is now being deleted. */
     boolean deleteClaimOfOtherVolume(LocalVolume volume) throws IOException {
         boolean hasOther = findClaim(volume.volume().claimKey())
-                .filter(claim -> !List.of("", volume.volume().name()).contains(claim.at("/spec/volumeName").asString("")))
+                .filter(claim -> !List.of("", volume.volume().name())
+                        .contains(claim.at("/spec/volumeName").asString("")))
                 .isPresent();
         if (hasOther) {
-            api.delete(collection(volume.volume().namespace(), "persistentvolumeclaims/" + volume.volume().claim()));
+            api.delete(collection(
+                    volume.volume().namespace(),
+                    "persistentvolumeclaims/" + volume.volume().claim()));
         }
         return hasOther;
     }
 
     void awaitClaimDeletion(LocalVolume volume) throws IOException, InterruptedException {
         long start = System.nanoTime();
-        while (findClaim(volume.volume().claimKey()).filter(claim -> claim.path("metadata").has("deletionTimestamp")).isPresent()) {
+        while (findClaim(volume.volume().claimKey())
+                .filter(claim -> claim.path("metadata").has("deletionTimestamp"))
+                .isPresent()) {
             if (System.nanoTime() - start > DELETION_TIMEOUT.toNanos()) {
-                throw new IOException("its previous claim is not deleted yet; delete the pods that use it, and the restore continues");
+                throw new IOException(
+                        "its previous claim is not deleted yet; delete the pods that use it, and the restore continues");
             }
             Thread.sleep(POLL_INTERVAL);
         }

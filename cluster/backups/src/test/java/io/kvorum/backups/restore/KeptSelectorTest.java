@@ -31,8 +31,12 @@ class KeptSelectorTest {
     private static KeptVolume entry(String node, Origin.Kind kind, String volume, int day, boolean isOutdated) {
         String object = """
                 {"metadata": {"name": "%s", "creationTimestamp": "2027-01-0%dT00:00:00Z"}, "spec": {"nodeAffinity": {}}}""".formatted(volume, day);
-        var origin = new Origin(kind, CLAIM, Map.of(Origin.VOLUME, object, Origin.OUTDATED, Boolean.toString(isOutdated)));
-        return KeptVolume.of(node, !node.equals("agent"), new KeptItem("/storage/.replaced/" + volume, origin, Instant.EPOCH, 0, BYTES));
+        var origin =
+                new Origin(kind, CLAIM, Map.of(Origin.VOLUME, object, Origin.OUTDATED, Boolean.toString(isOutdated)));
+        return KeptVolume.of(
+                node,
+                !node.equals("agent"),
+                new KeptItem("/storage/.replaced/" + volume, origin, Instant.EPOCH, 0, BYTES));
     }
 
     private static Optional<CopySelector.Copy> backupOf(KeptVolume volume, long bytes) {
@@ -104,11 +108,15 @@ class KeptSelectorTest {
 
     @Test
     void anAgentCannotDescribeAVolumeForOtherNodes() {
-        var origin = new Origin(Origin.Kind.DELETED_VOLUME, CLAIM, Map.of(Origin.VOLUME, "{\"spec\": {\"hostPath\": {\"path\": \"/etc\"}}}"));
+        var origin = new Origin(
+                Origin.Kind.DELETED_VOLUME,
+                CLAIM,
+                Map.of(Origin.VOLUME, "{\"spec\": {\"hostPath\": {\"path\": \"/etc\"}}}"));
         var item = new KeptItem("/share/.replaced/db", origin, Instant.EPOCH, 0, BYTES);
 
         assertThat(KeptVolume.of("h1", true, item).source().volume().isShared()).isTrue();
-        assertThat(KeptVolume.of("agent", false, item).source().volume().isShared()).isFalse();
+        assertThat(KeptVolume.of("agent", false, item).source().volume().isShared())
+                .isFalse();
         assertThat(KeptVolume.of("agent", false, item).source().volume().path()).startsWith("/share/kept.");
     }
 }

@@ -2,6 +2,7 @@ package io.kvorum.status.workload;
 
 import static io.kvorum.status.workload.ObjectFields.text;
 
+import io.kvorum.client.volume.KeptVolumes;
 import io.kvorum.client.volume.VolumeAnnotations;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +50,7 @@ final class Claims {
             if (!OWN_PROVISIONERS.contains(text(annotations.path(VolumeAnnotations.PROVISIONED_BY)))) {
                 return Fate.UNKNOWN;
             }
-            return text(annotations.path("kvorum.io/keep-deleted")).equals("false") ? Fate.ERASED : Fate.KEPT;
+            return KeptVolumes.isKept(volume) ? Fate.KEPT : Fate.ERASED;
         }
     }
 

@@ -118,7 +118,8 @@ public final class KubeletEndpoint implements Endpoint {
                 new LocalPathRoots(
                         config.paths().localVolumes(),
                         () -> new ObjectApi(client).find(ConfigMap.class, LocalPathConfig.KEY)),
-                facts.keptData(), config.isDrill());
+                facts.keptData(),
+                config.isDrill());
         this.pods = facts.pods();
         this.health = facts.health();
         this.client = client;

@@ -33,7 +33,7 @@ final class LocalVolumesEndpoint {
     private final boolean isDrill;
 
     LocalVolumesEndpoint(LocalPathRoots roots, ReplacedDataUpkeep upkeep, boolean isDrill) {
- this.isDrill = isDrill;
+        this.isDrill = isDrill;
         this.roots = roots;
         this.upkeep = upkeep;
         this.store = upkeep.store();
@@ -48,7 +48,8 @@ final class LocalVolumesEndpoint {
                 .orElseGet(() -> LocalPathDirectory.of(query.first("in").orElse(""), name));
         roots.require(directory, exchange.method().equals("PUT"));
         if (isDrill && DataMount.OF_HOST.reachesNetwork(directory.path())) {
-            throw new IllegalArgumentException("a restore drill changes nothing on the network file system of " + directory.root());
+            throw new IllegalArgumentException(
+                    "a restore drill changes nothing on the network file system of " + directory.root());
         }
         long bytes = query.first("bytes").map(Long::parseLong).orElse(0L);
         BlockingFileOperations.Act act;
@@ -81,7 +82,9 @@ final class LocalVolumesEndpoint {
             return;
         }
         Map<String, String> details = new TreeMap<>();
-        query.first("volume").or(() -> DeletedVolumes.describe(directory)).ifPresent(volume -> details.put(Origin.VOLUME, volume));
+        query.first("volume")
+                .or(() -> DeletedVolumes.describe(directory))
+                .ifPresent(volume -> details.put(Origin.VOLUME, volume));
         query.first("labels").ifPresent(labels -> details.put(Origin.CLAIM_LABELS, labels));
         boolean leavesDirectory = query.strictFlag("leave");
         if (leavesDirectory) {
@@ -112,7 +115,9 @@ final class LocalVolumesEndpoint {
         }
         List<KeptEntry> found = new CopyOnWriteArrayList<>();
         files.run(UUID.randomUUID().toString(), () -> {
-            roots.configured().stream().filter(root -> !isDrill || !DataMount.OF_HOST.reachesNetwork(root)).forEach(store::register);
+            roots.configured().stream()
+                    .filter(root -> !isDrill || !DataMount.OF_HOST.reachesNetwork(root))
+                    .forEach(store::register);
             List<KeptEntry> entries = store.list().stream()
                     .filter(entry -> claim.isEmpty() || entry.origin().subject().equals(claim))
                     .toList();

@@ -1,6 +1,5 @@
 package io.kvorum.kubelet.volume;
 
-import java.util.Optional;
 import io.kvorum.files.Directories;
 import io.kvorum.kubelet.linux.ProjectQuota;
 import io.kvorum.nodestate.replaced.EntryUsage;
@@ -17,6 +16,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,7 +37,9 @@ public record DeletedVolumes(ReplacedData store) {
     /** Derives the volume's name in the same way, which relates the data to its backups. */
     public static Optional<String> describe(LocalPathDirectory directory) {
         String volume = String.valueOf(directory.path().getFileName()).split("_", 2)[0];
-        return Optional.of(volume).filter(name -> name.matches("pvc-[-0-9a-f]{36}")).map("{\"metadata\":{\"name\":\"%s\"}}"::formatted);
+        return Optional.of(volume)
+                .filter(name -> name.matches("pvc-[-0-9a-f]{36}"))
+                .map("{\"metadata\":{\"name\":\"%s\"}}"::formatted);
     }
 
     /** Moves the directory into the store. An empty one is deleted. */

@@ -28,7 +28,7 @@ public final class VolumeDisks implements NodeMonitor.Check {
     private List<Path> configured = List.of();
 
     public VolumeDisks(NodePaths paths, LocalPathRoots roots, boolean isDrill) {
- this.isDrill = isDrill;
+        this.isDrill = isDrill;
         this.paths = paths;
         this.roots = roots;
     }
@@ -59,7 +59,9 @@ public final class VolumeDisks implements NodeMonitor.Check {
         try {
             files.run("kept data", () -> {
                 // A drill must not age or erase what the site keeps.
- others.stream().filter(root -> !isDrill || !DataMount.OF_HOST.reachesNetwork(root)).forEach(new ReplacedData(paths.data(), InstantSource.system())::register);
+                others.stream()
+                        .filter(root -> !isDrill || !DataMount.OF_HOST.reachesNetwork(root))
+                        .forEach(new ReplacedData(paths.data(), InstantSource.system())::register);
                 return true;
             });
         } catch (IOException _) {

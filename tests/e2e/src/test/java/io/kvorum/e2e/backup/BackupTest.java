@@ -135,7 +135,8 @@ class BackupTest {
     @Test
     @Order(6)
     void aDeletedClaimComesBackWithItsLatestWritesUntilItIsErased() {
-        site.run("k3s backup save --backup-target peers; cd " + site.directory("copy") + "; echo unsaved >latest; kubectl delete pvc copy");
+        site.run("k3s backup save --backup-target peers; cd " + site.directory("copy")
+                + "; echo unsaved >latest; kubectl delete pvc copy");
 
         site.run("k3s backup restore --claim default/copy");
         assertThat(site.run("cat " + site.directory("copy") + "/latest")).isEqualTo("unsaved");
@@ -145,10 +146,14 @@ class BackupTest {
         site.awaitOutput("k3s backup list --deleted", "default/copy");
         assertThat(site.run("k3s backup erase --claim default/copy --backups")).contains("erased from 1 backups");
         assertThat(site.failure("k3s backup restore --claim default/copy")).contains("no reachable backup");
-        assertThat(site.run("grep -rl unsaved " + BackupSite.DATA + "/storage || true")).isEmpty();
+        assertThat(site.run("grep -rl unsaved " + BackupSite.DATA + "/storage || true"))
+                .isEmpty();
 
-        String replaced = BackupSite.volume(site.json("k3s backup list --deleted"), "till-data").path("name").asString();
-        assertThat(site.run("k3s backup restore %s --claim default/till-data --replace --dry-run".formatted(replaced))).contains(replaced);
+        String replaced = BackupSite.volume(site.json("k3s backup list --deleted"), "till-data")
+                .path("name")
+                .asString();
+        assertThat(site.run("k3s backup restore %s --claim default/till-data --replace --dry-run".formatted(replaced)))
+                .contains(replaced);
     }
 
     @Test
