@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.reconcile.Result;
+import io.kvorum.client.volume.KeptVolumes;
 import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.client.volume.VolumeMatch;
 import io.kvorum.replication.Copy;
@@ -69,11 +70,13 @@ final class SpecReconciler {
                 volume.spec().verification() + (isVerificationDue ? 1 : 0),
                 VolumeAnnotations.of(object, PersistentVolumes.SOURCE).orElse(""),
                 volume.spec().deleting() || isDiscarded(object));
-        if (!spec.equals(volume.spec())) {
+        PersistentVolume following =
+                claim.map(found -> KeptVolumes.following(object, found)).orElse(object);
+        if (!spec.equals(volume.spec()) || !following.equals(object)) {
             // A conflict means that the decision is outdated.
             context.api()
                     .update(PersistentVolumes.annotated(
-                            PersistentVolumes.annotated(object, ReplicatedVolume.VERIFY, interval),
+                            PersistentVolumes.annotated(following, ReplicatedVolume.VERIFY, interval),
                             ReplicatedVolume.SPEC,
                             ReplicationJson.write(spec)));
         } else if (volume.ownerReport().results().sizeBytes() >= spec.sizeBytes()) {

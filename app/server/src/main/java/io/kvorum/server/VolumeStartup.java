@@ -36,7 +36,8 @@ public final class VolumeStartup {
                 arbiter,
                 kubelet::findNode,
                 kubelet.volumeHost().roots(),
-                new ReplacedData(config.paths().replicatedVolumes().resolveSibling(""), InstantSource.system()),
+                new ReplacedData(
+                        config.paths().replicatedVolumes().resolve("..").normalize(), InstantSource.system()),
                 config.network()
                         .overlay()
                         .filter(flannel -> flannel.backend() == OverlayConfig.Backend.WIREGUARD)

@@ -1,6 +1,7 @@
 package io.kvorum.client.volume;
 
 import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.kvorum.client.Json;
@@ -32,6 +33,19 @@ public final class KeptVolumes {
             return Map.of(KEEP, parameter);
         }
         return optsOut(claim) ? Map.of(CLAIM_OPTED_OUT, "true") : Map.of();
+    }
+
+    /** Returns the volume with its claim's current choice, for a provisioner that does not see the claim's last state. */
+    public static PersistentVolume following(PersistentVolume volume, PersistentVolumeClaim claim) {
+        if (optsOut(claim) == VolumeAnnotations.of(volume, CLAIM_OPTED_OUT).isPresent()) {
+            return volume;
+        }
+        var metadata = new PersistentVolumeBuilder(volume).editMetadata();
+        return (optsOut(claim)
+                        ? metadata.addToAnnotations(CLAIM_OPTED_OUT, "true")
+                        : metadata.removeFromAnnotations(CLAIM_OPTED_OUT))
+                .endMetadata()
+                .build();
     }
 
     /** Decides by the annotations of a PersistentVolume alone. */

@@ -1,12 +1,14 @@
 package io.kvorum.status;
 
 import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.status.DatastoreProbe.Member;
 import io.kvorum.status.DatastoreProbe.Usage;
 import io.kvorum.status.rule.ClockOffsets;
 import io.kvorum.status.workload.Availability;
+import io.kvorum.status.workload.ClaimMonitor;
 import io.kvorum.status.workload.WorkloadMonitor;
 import io.kvorum.status.workload.WorkloadObjects;
 import java.io.IOException;
@@ -90,6 +92,9 @@ final class StatusCollector {
         Duration usageLimit = reason == null || datastore.isReplicated() ? LIMIT : Duration.ZERO;
         List<StatusSource.Report> reports = reports(features, reason == null);
         reports.add(splitBrain(members, listing.within(LIMIT).orElse(List.of())));
+        Optional<WorkloadObjects> objects = workloads.within(WORKLOAD_LIMIT);
+        objects.ifPresent(found -> reports.add(
+                recreatedClaims(found, servers, listing.within(LIMIT).orElse(List.of()))));
         return new StatusAssessment(new Observation(
                         clock.instant(),
                         servers.stream()
@@ -105,10 +110,7 @@ final class StatusCollector {
                                 usage.within(usageLimit).orElse(Usage.UNKNOWN)),
                         reason,
                         reports,
-                        workloads
-                                .within(WORKLOAD_LIMIT)
-                                .map(objects -> check(objects, servers))
-                                .orElse(null),
+                        objects.isPresent() ? check(objects.get(), servers) : null,
                         acknowledgements
                                 .within(reason == null ? LIMIT : PeerClient.CONNECT_LIMIT)
                                 .orElse(List.of())))
@@ -155,6 +157,17 @@ final class StatusCollector {
                                         .formatted(name)))
                         .toList(),
                 Map.of());
+    }
+
+    private static StatusSource.Report recreatedClaims(
+            WorkloadObjects objects, List<Observation.Server> servers, List<NodeState> nodes) {
+        Stream<NodeProblem> reported = Stream.concat(
+                nodes.stream().flatMap(node -> node.problems().stream()),
+                servers.stream()
+                        .flatMap(server -> Stream.ofNullable(server.report()))
+                        .flatMap(report -> report.host().problems().stream()));
+        return new StatusSource.Report(
+                ClaimMonitor.recreated(objects, reported.flatMap(problem -> problem.claims().stream())), Map.of());
     }
 
     /** A check that fails is a problem, because its result is unknown. During an outage of the datastore, it is a consequence. */

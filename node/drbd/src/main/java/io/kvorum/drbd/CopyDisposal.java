@@ -1,5 +1,6 @@
 package io.kvorum.drbd;
 
+import io.kvorum.client.volume.KeptVolumes;
 import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.replication.Copy;
 import io.kvorum.replication.ReplicatedVolume;
@@ -29,7 +30,7 @@ sealed interface CopyDisposal {
         VolumeRecord record = volume.record();
         if (volume.spec().deleting()) {
             return isNeverKept
-                    ? new Erase(new Grounds.Command("kvorum.io/keep-deleted=false"))
+                    ? new Erase(new Grounds.Command(KeptVolumes.KEEP + "=false"))
                     : new Keep(isComplete(volume, copy));
         }
         // A replacement on this node needs the space, and is added only while the owner works.

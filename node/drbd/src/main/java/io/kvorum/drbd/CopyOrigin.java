@@ -1,14 +1,14 @@
 package io.kvorum.drbd;
 
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.kvorum.client.Json;
 import io.kvorum.client.volume.KeptVolumes;
 import io.kvorum.nodestate.replaced.Origin;
 import io.kvorum.replication.ReplicatedVolume;
-import io.kvorum.replication.ReplicationJson;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Describes the kept data of a copy. Immutable.
@@ -18,24 +18,21 @@ import tools.jackson.databind.JsonNode;
 record CopyOrigin(String volume, @Nullable String description) {
     /** Returns {@code NAMESPACE/NAME}, or the volume's name if it has no claim. */
     String claim() {
-        return object().map(object -> object.at("/spec/claimRef"))
-                .filter(JsonNode::isObject)
-                .map(claim -> claim.path("namespace").asString("") + "/"
-                        + claim.path("name").asString("").replace(ReplicatedVolume.MIGRATING, ""))
+        return object().map(object -> object.getSpec().getClaimRef())
+                .map(claim -> claim.getNamespace() + "/" + claim.getName().replace(ReplicatedVolume.MIGRATING, ""))
                 .orElse(volume);
     }
 
     /** Returns true if the volume's owner has asked that it is erased when it is deleted. */
     boolean isNeverKept() {
-        return !object().map(KeptVolumes::isKept).orElse(true);
+        return object().filter(object -> !KeptVolumes.isKept(object, Optional.empty()))
+                .isPresent();
     }
 
     /** @param isComplete true for the copy of a deleted volume that has all its writes */
     Origin ofCopy(boolean isComplete) {
         Map<String, String> details = new TreeMap<>(Map.of(Origin.IMAGE, BackingStorage.DATA));
-        if (description != null) {
-            details.put(Origin.VOLUME, description);
-        }
+        object().ifPresent(object -> details.put(Origin.VOLUME, KeptVolumes.describe(object)));
         if (!isComplete) {
             details.put(Origin.OUTDATED, "true");
         }
@@ -46,7 +43,7 @@ record CopyOrigin(String volume, @Nullable String description) {
         return Origin.of(Origin.Kind.OVERWRITTEN_BLOCKS, claim());
     }
 
-    private Optional<JsonNode> object() {
-        return ReplicationJson.read(description, JsonNode.class);
+    private Optional<PersistentVolume> object() {
+        return Optional.ofNullable(description).map(text -> Json.read(text, PersistentVolume.class));
     }
 }

@@ -32,12 +32,6 @@ record HostPrograms(Path bundled) {
         return command(SLOW, Stream.of(words));
     }
 
-    /** Returns 0 for a path that has just been removed. */
-    static long diskUsage(Path path) {
-        String bytes = quick("du", "-sxB1", path).run().output().split("\t", 2)[0];
-        return bytes.isEmpty() ? 0 : Long.parseLong(bytes);
-    }
-
     static boolean isInstalled(String program) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));

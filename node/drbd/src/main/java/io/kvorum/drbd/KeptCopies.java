@@ -1,12 +1,12 @@
 package io.kvorum.drbd;
 
+import io.kvorum.nodestate.replaced.EntryUsage;
 import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.nodestate.replaced.KeptEntry;
 import io.kvorum.nodestate.replaced.KeptLogicalVolume;
 import io.kvorum.nodestate.replaced.Origin;
 import io.kvorum.nodestate.replaced.ReplacedData;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,27 +64,16 @@ record KeptCopies(ReplacedData store, Path root) {
         }
         SequencedMap<KeptEntry, Long> sizes = sizes(group);
         List<KeptEntry> erasable = sizes.keySet().stream()
-                .filter(entry -> !isDeletedVolumeOf(claim, entry.origin()))
+                .filter(entry -> !(entry.origin().isDeletedVolume()
+                        && entry.origin().subject().equals(claim)))
                 .toList();
         long missing = shortfall(group, bytes);
-        if (erasable.stream().mapToLong(entry -> sizes.getOrDefault(entry, 0L)).sum() >= missing) {
-            for (KeptEntry entry : erasable) {
-                if (shortfall(group, bytes) > 0) {
-                    store.erase(entry, new Grounds.DiskPressure());
-                }
-            }
-        } else if (sizes.values().stream().mapToLong(Long::longValue).sum() >= missing) {
+        if (!store.free(erasable, entry -> sizes.getOrDefault(entry, 0L), missing)
+                && sizes.values().stream().mapToLong(Long::longValue).sum() >= missing) {
             throw new IOException(
                     "%d MiB more are needed, and the claim's deleted volume is kept; add space, or see k3s backup list --deleted to erase it"
                             .formatted(Math.ceilDiv(missing, 1 << 20)));
         }
-    }
-
-    private static boolean isDeletedVolumeOf(String claim, Origin origin) {
-        return origin.subject().equals(claim)
-                && (origin.kind() == Origin.Kind.DELETED_VOLUME
-                        || (origin.kind() == Origin.Kind.REPLICATED_COPY
-                                && origin.detail(Origin.OUTDATED).isEmpty()));
     }
 
     private long shortfall(String group, long bytes) throws IOException {
@@ -94,21 +83,20 @@ record KeptCopies(ReplacedData store, Path root) {
                         : LogicalVolumes.freeBytes().getOrDefault(group, 0L));
     }
 
-    /** Returns the entries that take space there, the oldest first. */
+    /** Returns the entries that take space there, the oldest first, except those that a restore is reading. */
     private SequencedMap<KeptEntry, Long> sizes(String group) throws IOException {
         SequencedMap<KeptEntry, Long> sizes = new LinkedHashMap<>();
-        for (KeptEntry entry : store.list()) {
+        for (KeptEntry entry :
+                store.list().stream().filter(each -> !store.isHeld(each)).toList()) {
             Optional<KeptLogicalVolume> volume = KeptLogicalVolume.of(entry, store);
             if (volume.isPresent() && volume.get().group().equals(group)) {
                 sizes.put(entry, volume.get().bytes());
-            } else if (volume.isEmpty() && group.isEmpty() && isOnSameDisk(entry.path())) {
-                sizes.put(entry, entry.isMeasured() ? entry.bytes() : HostPrograms.diskUsage(entry.path()));
+            } else if (volume.isEmpty()
+                    && group.isEmpty()
+                    && EntryUsage.device(entry.path().resolveSibling(".")) == EntryUsage.device(root)) {
+                sizes.put(entry, EntryUsage.measured(entry).bytes());
             }
         }
         return sizes;
-    }
-
-    private boolean isOnSameDisk(Path path) throws IOException {
-        return Files.getAttribute(path.resolveSibling("."), "unix:dev").equals(Files.getAttribute(root, "unix:dev"));
     }
 }

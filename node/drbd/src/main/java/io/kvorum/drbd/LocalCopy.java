@@ -334,6 +334,7 @@ final class LocalCopy {
             case MOUNT -> {
                 device.flushResynchronization();
                 fileSystem.mount();
+                fileSystem.registerKeptData(host.replaced());
             }
             case RELEASE -> {
                 if (volume.spec().deleting()) {

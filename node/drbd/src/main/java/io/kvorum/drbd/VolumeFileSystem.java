@@ -2,6 +2,7 @@ package io.kvorum.drbd;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.kubelet.linux.BlockDevices;
+import io.kvorum.nodestate.replaced.ReplacedData;
 import io.kvorum.process.Command;
 import io.kvorum.replication.VolumePaths;
 import java.io.IOException;
@@ -125,6 +126,15 @@ record VolumeFileSystem(String volume, DrbdDevice device) {
                         device.path(),
                         Files.createDirectories(mountPoint()))
                 .runOrThrow();
+    }
+
+    /** Lets this node list and expire the data that a restore on another one has kept inside the volume. */
+    void registerKeptData(ReplacedData store) {
+        if (HostPrograms.slow("test", "-d", mountPoint().resolve(ReplacedData.DIRECTORY))
+                .run()
+                .succeeded()) {
+            store.register(mountPoint());
+        }
     }
 
     void unmount() throws IOException {

@@ -160,7 +160,7 @@ class CopiesOnADiskTest {
 
     private void keep(CopyDirectory copy, String claim) throws IOException {
         String description = """
-                {"spec": {"claimRef": {"namespace": "%s", "name": "%s"}}}""".formatted((Object[]) claim.split("/", -1));
+                {"metadata": {"name": "pv"}, "spec": {"claimRef": {"namespace": "%s", "name": "%s"}}}""".formatted((Object[]) claim.split("/", -1));
         kept.keep(copy, new BackingFiles(copy.path()), new CopyOrigin(copy.volume(), description).ofCopy(true));
     }
 

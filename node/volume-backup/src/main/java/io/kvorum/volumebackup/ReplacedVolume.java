@@ -11,28 +11,45 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Hands the data that a restore has replaced to {@link ReplacedData}. Thread-safe. */
-record ReplacedVolume(VolumeHost host, ReplacedData store) {
+/**
+ * Hands the data that a restore has replaced to {@link ReplacedData}. Thread-safe.
+ *
+ * @param standard the standard storage path
+ * @param replicated contains the mount points of replicated volumes
+ */
+record ReplacedVolume(Path standard, Path replicated, ReplacedData store) {
     private static final Duration COPY_LIMIT = Duration.ofHours(6);
 
-    /** Repeatable. The data of a replicated volume is copied to the standard storage path, because the volume needs its space. */
+    ReplacedVolume(VolumeHost host, ReplacedData store) {
+        this(host.roots().standard(), VolumePaths.RUN, store);
+    }
+
+    /**
+     * Repeatable. The data of a replicated volume is copied to the standard storage path, because the volume needs its space. Without
+     * room for that, it stays in the volume's file system, beside the pods' directory.
+     */
     void keep(Path data, Path root, Origin origin, String id) throws IOException, InterruptedException {
-        if (!root.startsWith(VolumePaths.RUN)) {
+        if (!root.startsWith(replicated) || !copy(data, origin, id)) {
             store.keep(data, root, origin, id);
-            return;
         }
-        Path standard = host.roots().standard();
+    }
+
+    private boolean copy(Path data, Origin origin, String id) throws IOException, InterruptedException {
+
+        if (store.find(standard, origin, id).isPresent()) {
+            return true;
+        }
         Path partial = store.temporary(standard);
-        if (store.find(standard, origin, id).isPresent()
-                || !DiskReserve.STANDARD.allows(standard, VolumePasses.diskUsage(data))) {
-            return;
+        if (!DiskReserve.STANDARD.allows(standard, VolumePasses.diskUsage(data))) {
+            return false;
         }
         if (!Command.of(COPY_LIMIT, "cp", "-a", "--", data.toString(), partial.toString()).stream(_ -> {})
                 .succeeded()) {
             Directories.delete(partial);
-            throw new IOException("failed to copy the replaced data to " + standard);
+            return false;
         }
         VolumePasses.sync(partial);
         store.keep(partial, standard, origin, id);
+        return true;
     }
 }

@@ -8,10 +8,16 @@ import java.util.List;
  *
  * @param detail completes the sentence "On node NAME, ..."
  * @param peers the other nodes that it failed to reach
+ * @param claims as {@code NAMESPACE/NAME}, those whose deleted volume it keeps
  */
-public record NodeProblem(ProblemKind kind, Severity severity, String detail, List<String> peers) {
+public record NodeProblem(ProblemKind kind, Severity severity, String detail, List<String> peers, List<String> claims) {
     public NodeProblem {
         peers = List.copyOf(peers);
+        claims = List.copyOf(claims);
+    }
+
+    public NodeProblem(ProblemKind kind, Severity severity, String detail, List<String> peers) {
+        this(kind, severity, detail, peers, List.of());
     }
 
     public NodeProblem(ProblemKind kind, String detail) {
@@ -20,6 +26,10 @@ public record NodeProblem(ProblemKind kind, Severity severity, String detail, Li
 
     /** Raises advice to a warning if the condition holds. */
     public NodeProblem warningIf(boolean condition) {
-        return condition ? new NodeProblem(kind, Severity.WARNING, detail, peers) : this;
+        return condition ? new NodeProblem(kind, Severity.WARNING, detail, peers, claims) : this;
+    }
+
+    public NodeProblem withClaims(List<String> others) {
+        return new NodeProblem(kind, severity, detail, peers, others);
     }
 }

@@ -39,6 +39,7 @@ public enum ProblemKind {
     WORKLOAD_UNAVAILABLE("WorkloadUnavailable", CRITICAL, TENANT),
     CLAIM_TERMINATING("ClaimTerminating", CRITICAL, TENANT),
     CLAIM_LOST("ClaimLost", WARNING, TENANT),
+    CLAIM_RECREATED("ClaimRecreated", WARNING, TENANT),
     SERVICE_WITHOUT_ENDPOINTS("ServiceWithoutEndpoints", CRITICAL, TENANT),
     SERVICE_WITHOUT_ADDRESS("ServiceWithoutAddress", WARNING, TENANT),
     HELM_CHART_FAILED("HelmChartFailed", WARNING, TENANT),

@@ -88,6 +88,11 @@ record Remedy(String action, String check, String command) {
                         "Recover the data as the message says. If the pod needs no earlier data, create the claim.",
                         "workloads",
                         "k3s backup list --deleted");
+            case CLAIM_RECREATED ->
+                new Remedy(
+                        "Run the command in the message. If the empty volume is intended, erase the kept data or acknowledge this problem.",
+                        "workloads",
+                        "k3s backup list --deleted");
             case SERVICE_WITHOUT_ENDPOINTS ->
                 new Remedy(
                         "Compare the Service's selector with the pods' labels, scale its workload up, or delete the Service.",

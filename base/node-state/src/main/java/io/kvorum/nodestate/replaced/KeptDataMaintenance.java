@@ -99,7 +99,7 @@ final class KeptDataMaintenance {
         counter.sweep(nowNanos);
         erasable = new TreeMap<>();
         for (KeptEntry entry : entries.values()) {
-            if (!store.isHeld(entry)) {
+            if (!store.isHeld(entry) && KeptLogicalVolume.of(entry, store).isEmpty()) {
                 erasable.computeIfAbsent(EntryUsage.device(entry.directory()), _ -> new ArrayList<>())
                         .add(entry.path());
             }

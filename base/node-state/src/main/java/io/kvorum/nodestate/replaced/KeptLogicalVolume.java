@@ -37,9 +37,10 @@ public record KeptLogicalVolume(String group, String name) {
         return Lvm.volumeBytes(group, name);
     }
 
+    /** Leaves it if its volume group is absent, so that a removed disk does not block the expiry of other data. */
     void remove() throws IOException {
         try {
-            if (bytes() > 0) {
+            if (Lvm.freeBytes().containsKey(group) && bytes() > 0) {
                 Lvm.run("lvremove", "--yes", device());
             }
         } catch (CommandFailed e) {

@@ -55,6 +55,12 @@ public record Origin(Kind kind, String subject, Map<String, String> details) {
         return subject.substring(0, Math.max(0, subject.indexOf('/')));
     }
 
+    /** Returns true for all the data that a volume had when it was deleted. */
+    public boolean isDeletedVolume() {
+        return kind == Kind.DELETED_VOLUME
+                || (kind == Kind.REPLICATED_COPY && detail(OUTDATED).isEmpty());
+    }
+
     public String detail(String key) {
         return details.getOrDefault(key, "");
     }

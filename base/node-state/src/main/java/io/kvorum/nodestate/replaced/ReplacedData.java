@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -192,9 +193,20 @@ public record ReplacedData(Path dataDirectory, InstantSource clock) {
             }
         }
         long needed = bytes + reserveBytes - directory.toFile().getUsableSpace();
-        for (KeptEntry entry : ErasureOrder.toFree(candidates, KeptEntry::bytes, needed)) {
+        var _ = free(candidates, KeptEntry::bytes, needed);
+    }
+
+    /**
+     * Erases as many of the entries as it takes to free these bytes. Returns false, and erases none, if all would not suffice.
+     *
+     * @param candidates the oldest first
+     */
+    public boolean free(List<KeptEntry> candidates, ToLongFunction<KeptEntry> size, long bytes) throws IOException {
+        List<KeptEntry> selected = ErasureOrder.toFree(candidates, size, bytes);
+        for (KeptEntry entry : selected) {
             erase(entry, new Grounds.DiskPressure());
         }
+        return !selected.isEmpty();
     }
 
     /** Erases data that its disk has no room to keep, and reports that. */

@@ -100,18 +100,24 @@ public final class ReplacedDataUpkeep implements AutoCloseable {
         List<KeptEntry> entries = maintenance.snapshot().entries();
         if (!entries.isEmpty()) {
             problems.add(new NodeProblem(
-                    ProblemKind.DELETED_DATA_KEPT,
-                    "%d MiB of deleted or replaced data are kept for up to seven days: %s"
-                            .formatted(
-                                    Math.ceilDiv(
-                                            entries.stream()
-                                                    .mapToLong(KeptEntry::bytes)
-                                                    .sum(),
-                                            1 << 20),
-                                    names(entries.reversed().stream()
-                                            .map(entry -> entry.origin().subject())
-                                            .distinct()
-                                            .toList()))));
+                            ProblemKind.DELETED_DATA_KEPT,
+                            "%d MiB of deleted or replaced data are kept for up to seven days: %s"
+                                    .formatted(
+                                            Math.ceilDiv(
+                                                    entries.stream()
+                                                            .mapToLong(KeptEntry::bytes)
+                                                            .sum(),
+                                                    1 << 20),
+                                            names(entries.reversed().stream()
+                                                    .map(entry -> entry.origin().subject())
+                                                    .distinct()
+                                                    .toList())))
+                    .withClaims(entries.reversed().stream()
+                            .map(KeptEntry::origin)
+                            .filter(Origin::isDeletedVolume)
+                            .map(Origin::subject)
+                            .distinct()
+                            .toList()));
         }
         List<String> erased = new EarlyErasures(store).subjects();
         if (!erased.isEmpty()) {

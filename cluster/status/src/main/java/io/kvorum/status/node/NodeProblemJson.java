@@ -20,6 +20,7 @@ public final class NodeProblemJson {
 
     private static final int MAX_PROBLEMS = 20;
     private static final int MAX_PEERS = 4;
+    private static final int MAX_CLAIMS = 20;
     private static final int MAX_DETAIL_CHARS = 400;
     private static final int MAX_ANNOTATION_CHARS = 64 << 10;
 
@@ -33,6 +34,9 @@ public final class NodeProblemJson {
                     .put("severity", problem.severity().name().toLowerCase(Locale.ROOT))
                     .put("detail", shortened(problem.detail()));
             problem.peers().forEach(json.putArray("peers")::add);
+            problem.claims().stream()
+                    .limit(MAX_CLAIMS)
+                    .forEach(claim -> json.withArrayProperty("claims").add(claim));
         }
         return list;
     }
@@ -57,6 +61,11 @@ public final class NodeProblemJson {
                         json.path("peers")
                                 .valueStream()
                                 .limit(MAX_PEERS)
+                                .map(NodeProblemJson::text)
+                                .toList(),
+                        json.path("claims")
+                                .valueStream()
+                                .limit(MAX_CLAIMS)
                                 .map(NodeProblemJson::text)
                                 .toList()));
     }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BinaryOperator;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Finds the claims that pods are about to lose, or have lost. Thread-safe. */
@@ -23,6 +24,7 @@ public final class ClaimMonitor {
     /** Allows for a claim that is applied after its pod. */
     private static final Duration LOST_GRACE = Duration.ofMinutes(1);
 
+    private static final int MAX_RECREATED = 5;
     private static final BinaryOperator<String> FIRST = BinaryOperator.minBy(String::compareTo);
 
     /** A pod that has claims, and is meant to run. */
@@ -65,6 +67,23 @@ public final class ClaimMonitor {
             problems.add(ProblemKind.CLAIM_LOST.of(claim, losses.getOrDefault(claim, "")));
         }
         return problems;
+    }
+
+    /**
+     * Finds the claims that were created again with an empty volume, as a StatefulSet does, while their deleted one is kept.
+     *
+     * @param kept the claims whose deleted volume a node keeps
+     */
+    public static List<HealthProblem> recreated(WorkloadObjects objects, Stream<String> kept) {
+        return kept.filter(objects.claims()::hasNewVolume)
+                .distinct()
+                .sorted()
+                .limit(MAX_RECREATED)
+                .map(claim -> ProblemKind.CLAIM_RECREATED.of(
+                        claim,
+                        "The claim %1$s was deleted and created again with an empty volume. Its previous data is kept for up to seven days; restore it with `k3s backup restore --claim %1$s --replace`."
+                                .formatted(claim)))
+                .toList();
     }
 
     private static Optional<User> ifUser(JsonNode pod) {

@@ -19,27 +19,36 @@ final class Claims {
     private final Map<String, Volume> volumes = new HashMap<>();
     private final Map<String, Volume> retainedByClaim = new HashMap<>();
 
-    private record Claim(String key, String volume, boolean isTerminating, boolean isLost) {
+    private record Claim(String key, String volume, boolean isTerminating, boolean isLost, boolean optsOut) {
         static Claim of(JsonNode claim) {
             return new Claim(
                     keyOf(claim.path("metadata")),
                     text(claim.at("/spec/volumeName")),
                     claim.path("metadata").hasNonNull("deletionTimestamp"),
-                    text(claim.at("/status/phase")).equals("Lost"));
+                    text(claim.at("/status/phase")).equals("Lost"),
+                    keep(claim).equals("false"));
         }
     }
 
     /** The effect of a claim's deletion on its data. */
     private enum Fate {
         RETAINED,
-        KEPT,
-        ERASED,
+        OWN,
         UNKNOWN
     }
 
-    private record Volume(String name, String claim, Fate fate) {
+    /**
+     * @param keep its value of {@link KeptVolumes#KEEP}
+     * @param isFilled true if a restore or migration has put data into it
+     */
+    private record Volume(String name, String claim, Fate fate, String keep, boolean isFilled) {
         static Volume of(JsonNode volume) {
-            return new Volume(text(volume.at("/metadata/name")), keyOf(volume.at("/spec/claimRef")), fateOf(volume));
+            return new Volume(
+                    text(volume.at("/metadata/name")),
+                    keyOf(volume.at("/spec/claimRef")),
+                    fateOf(volume),
+                    Claims.keep(volume),
+                    volume.at("/metadata/annotations").has(VolumeAnnotations.DATA_ORIGIN));
         }
 
         private static Fate fateOf(JsonNode volume) {
@@ -47,10 +56,9 @@ final class Claims {
             if (text(volume.at("/spec/persistentVolumeReclaimPolicy")).equals("Retain")) {
                 return Fate.RETAINED;
             }
-            if (!OWN_PROVISIONERS.contains(text(annotations.path(VolumeAnnotations.PROVISIONED_BY)))) {
-                return Fate.UNKNOWN;
-            }
-            return KeptVolumes.isKept(volume) ? Fate.KEPT : Fate.ERASED;
+            return OWN_PROVISIONERS.contains(text(annotations.path(VolumeAnnotations.PROVISIONED_BY)))
+                    ? Fate.OWN
+                    : Fate.UNKNOWN;
         }
     }
 
@@ -87,15 +95,14 @@ final class Claims {
 
     /** Returns the sentences that say what the end of a terminating claim's last pod will do to its data. */
     String consequence(String key) {
-        // A claim's owner can name any volume, so the volume must name the claim too.
-        Optional<Volume> volume = Optional.ofNullable(claims.get(key))
-                .map(claim -> volumes.get(claim.volume()))
-                .filter(found -> found.claim().equals(key));
+        Optional<Volume> volume = volumeOf(key);
         return switch (volume.map(Volume::fate).orElse(Fate.UNKNOWN)) {
             case RETAINED -> "The data stays; " + rebinding(volume.orElseThrow()) + ".";
-            case KEPT -> "The data is then kept for up to seven days; restore it with " + restoreCommand(key) + ".";
-            case ERASED ->
-                "The data is then erased. Run `k3s backup save` now, and afterwards " + restoreCommand(key) + ".";
+            case OWN ->
+                isKept(volume.orElseThrow())
+                        ? "The data is then kept for up to seven days; restore it with " + restoreCommand(key) + "."
+                        : "The data is then erased. Run `k3s backup save` now, and afterwards " + restoreCommand(key)
+                                + ".";
             case UNKNOWN ->
                 "Its storage driver may then erase the data. Set its PersistentVolume's reclaim policy to Retain now.";
         };
@@ -117,6 +124,30 @@ final class Claims {
                         retained == null
                                 ? "if it was deleted, restore it with " + restoreCommand(key)
                                 : rebinding(retained)));
+    }
+
+    /** Returns true if the claim has a volume that began empty. */
+    boolean hasNewVolume(String key) {
+        return !isTerminating(key)
+                && volumeOf(key)
+                        .filter(volume -> !volume.isFilled() && volume.fate() != Fate.UNKNOWN)
+                        .isPresent();
+    }
+
+    /** A claim's owner can name any volume, so the volume must name the claim too. */
+    private Optional<Volume> volumeOf(String key) {
+        return Optional.ofNullable(claims.get(key))
+                .map(claim -> volumes.get(claim.volume()))
+                .filter(found -> found.claim().equals(key));
+    }
+
+    private boolean isKept(Volume volume) {
+        Claim claim = claims.get(volume.claim());
+        return volume.keep().equals("true") || !(volume.keep().equals("false") || (claim != null && claim.optsOut()));
+    }
+
+    private static String keep(JsonNode object) {
+        return text(object.at("/metadata/annotations").path(KeptVolumes.KEEP));
     }
 
     private static String rebinding(Volume volume) {

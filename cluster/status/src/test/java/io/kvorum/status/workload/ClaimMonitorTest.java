@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -107,6 +108,27 @@ class ClaimMonitorTest {
         assertThat(new WorkloadMonitor(() -> 0).check(availability).unavailable())
                 .singleElement()
                 .satisfies(workload -> assertThat(workload.cause()).contains("pod db-0 needs the claim", COMMAND));
+    }
+
+    @Test
+    void aClaimWithANewVolumeNamesTheRestoreWhileItsDeletedOneIsKept() throws Exception {
+        ObjectNode annotations = volume("Delete")
+                .withObject("/metadata/annotations")
+                .put("pv.kubernetes.io/provisioned-by", "rancher.io/local-path");
+        assertThat(recreated("shop/db")).isEmpty();
+        claim();
+
+        assertThat(recreated("shop/other")).isEmpty();
+        assertThat(recreated("shop/db", "shop/db"))
+                .singleElement()
+                .satisfies(problem ->
+                        assertThat(problem.message()).contains("k3s backup restore --claim shop/db --replace"));
+        annotations.put("kvorum.io/data-origin", "pvc-previous");
+        assertThat(recreated("shop/db")).isEmpty();
+    }
+
+    private List<HealthProblem> recreated(String... kept) throws Exception {
+        return ClaimMonitor.recreated(WorkloadObjects.reader(objects).call(), Stream.of(kept));
     }
 
     /** Returns the problems when the current objects have lasted for this time. */
