@@ -48,9 +48,9 @@ public final class KeptVolumes {
                 .build();
     }
 
-    /** Decides by the annotations of a PersistentVolume alone. */
-    public static boolean isKept(JsonNode volume) {
-        return isKept(key -> volume.at("/metadata/annotations").path(key).stringValueOpt(), Optional.empty());
+    /** Decides for a PersistentVolume as JSON. */
+    public static boolean isKept(JsonNode volume, boolean claimOptsOut) {
+        return isKept(key -> volume.at("/metadata/annotations").path(key).stringValueOpt(), Optional.of(claimOptsOut));
     }
 
     /** @param claimOptsOut see {@link #optsOut}; empty if the claim's last state is unknown */

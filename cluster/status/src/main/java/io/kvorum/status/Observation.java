@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodes null if they could not be listed
  * @param outage the reason why this server cannot use the datastore; null if it can
- * @param features the reports of the {@link StatusSource}s
+ * @param features the reports of the {@link StatusSource}s, and of the checks that combine several sources
  * @param workloads null if they could not be listed
  */
 record Observation(

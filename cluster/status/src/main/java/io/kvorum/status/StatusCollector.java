@@ -110,7 +110,7 @@ final class StatusCollector {
                                 usage.within(usageLimit).orElse(Usage.UNKNOWN)),
                         reason,
                         reports,
-                        objects.isPresent() ? check(objects.get(), servers) : null,
+                        objects.map(found -> check(found, servers)).orElse(null),
                         acknowledgements
                                 .within(reason == null ? LIMIT : PeerClient.CONNECT_LIMIT)
                                 .orElse(List.of())))

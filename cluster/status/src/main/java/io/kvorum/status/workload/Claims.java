@@ -26,7 +26,8 @@ final class Claims {
                     text(claim.at("/spec/volumeName")),
                     claim.path("metadata").hasNonNull("deletionTimestamp"),
                     text(claim.at("/status/phase")).equals("Lost"),
-                    keep(claim).equals("false"));
+                    text(claim.at("/metadata/annotations").path(KeptVolumes.KEEP))
+                            .equals("false"));
         }
     }
 
@@ -38,16 +39,19 @@ final class Claims {
     }
 
     /**
-     * @param keep its value of {@link KeptVolumes#KEEP}
+     * @param isKept true if it is kept unless its claim opts out
+     * @param isAlwaysKept true if its claim cannot opt out
      * @param isFilled true if a restore or migration has put data into it
      */
-    private record Volume(String name, String claim, Fate fate, String keep, boolean isFilled) {
+    private record Volume(
+            String name, String claim, Fate fate, boolean isKept, boolean isAlwaysKept, boolean isFilled) {
         static Volume of(JsonNode volume) {
             return new Volume(
                     text(volume.at("/metadata/name")),
                     keyOf(volume.at("/spec/claimRef")),
                     fateOf(volume),
-                    Claims.keep(volume),
+                    KeptVolumes.isKept(volume, false),
+                    KeptVolumes.isKept(volume, true),
                     volume.at("/metadata/annotations").has(VolumeAnnotations.DATA_ORIGIN));
         }
 
@@ -143,11 +147,7 @@ final class Claims {
 
     private boolean isKept(Volume volume) {
         Claim claim = claims.get(volume.claim());
-        return volume.keep().equals("true") || !(volume.keep().equals("false") || (claim != null && claim.optsOut()));
-    }
-
-    private static String keep(JsonNode object) {
-        return text(object.at("/metadata/annotations").path(KeptVolumes.KEEP));
+        return claim != null && claim.optsOut() ? volume.isAlwaysKept() : volume.isKept();
     }
 
     private static String rebinding(Volume volume) {

@@ -143,15 +143,20 @@ class VolumeLifecycleTest {
     @Test
     @Order(3)
     void verificationReportsAndRepairsADamagedBlock() {
-        site.on(
-                site.peer(),
-                "dd if=/dev/urandom of=$(echo %s/*/data) bs=4096 seek=60000 count=1 conv=notrunc oflag=direct"
-                        .formatted(GuestSite.COPIES));
+        String standby = site.peer();
+        String damage = site.on(standby, """
+                head -c 4096 /dev/urandom >/run/block
+                dd if=/run/block of=$(echo %s/*/data) bs=4096 seek=60000 conv=notrunc oflag=direct status=none
+                cksum </run/block
+                """.formatted(GuestSite.COPIES));
 
         site.run("k3s volume verify " + CLAIM);
 
         site.await(site.peer(), "dmesg | sed -n '/Online verify/,$p' | grep 'Resync done'");
         site.awaitOutput("k3s doctor", "differed in 4 KiB");
+        assertThat(site.on(
+                        standby, "cksum <$(echo %s/.replaced/default_data-db-0_*/60000)".formatted(GuestSite.COPIES)))
+                .isEqualTo(damage);
         assertIntact();
         site.assertCopiesEqual();
     }
@@ -208,8 +213,43 @@ class VolumeLifecycleTest {
     }
 
     @Test
+    @Order(5)
+    void aDeletedVolumeComesBackWithItsUnsyncedWrites() {
+        site.addClass("kept", "volumeBindingMode: Immediate");
+        site.apply(GuestSite.claim("notes", "kept", "64Mi"));
+        site.awaitState("default/notes", "Healthy");
+
+        deleteAndRestore("notes");
+
+        site.run("kubectl annotate pvc notes kvorum.io/keep-deleted=false");
+        site.awaitOutput("kubectl get pv -o yaml", "opted-out");
+        site.run("kubectl delete pvc notes");
+        site.until("the deletion of the volume", () -> site.volumes().size() == 1);
+        assertThat(site.on("h2", "ls -d %s/.replaced/default_notes_* || true".formatted(GuestSite.COPIES))
+                        .lines())
+                .hasSizeLessThan(2);
+    }
+
+    private static void deleteAndRestore(String name) {
+        String claim = "default/" + name;
+        site.inVolume(claim, "echo last >unsynced");
+        site.run("kubectl delete pvc " + name);
+        site.until("the deletion of the volume", () -> site.volumes().size() == 1);
+        for (String host : List.of("h2", "h3")) {
+            assertThat(site.on(
+                            host,
+                            "debugfs -R 'cat /data/unsynced' %s/.replaced/default_%s_*/data 2>/dev/null"
+                                    .formatted(GuestSite.COPIES, name)))
+                    .isEqualTo("last");
+        }
+        site.run("k3s backup restore --claim " + claim);
+        site.awaitState(claim, "Healthy");
+        assertThat(site.inVolume(claim, "cat unsynced")).isEqualTo("last");
+    }
+
+    @Test
     @Order(6)
-    void logicalVolumesAreCreatedExpandedAndDeleted() {
+    void logicalVolumesAreCreatedExpandedKeptAndErased() {
         List.of("h2", "h3").forEach(host -> site.on(host, "vgcreate fast /dev/ubdc"));
         site.addClass("lvm", "parameters: {volumeGroup: fast}");
         site.apply(GuestSite.claim("lvm", "lvm", "64Mi"));
@@ -218,7 +258,10 @@ class VolumeLifecycleTest {
         expand("lvm", "96Mi");
 
         assertThat(site.on("h2", "lvs")).contains("96.00m");
+        deleteAndRestore("lvm");
         site.run("kubectl delete pvc lvm");
+        site.until("the deletion of the volume", () -> site.volumes().size() == 1);
+        site.run("k3s backup erase --claim default/lvm");
         site.await("h2", "! lvs | grep kvorum");
     }
 
