@@ -147,7 +147,7 @@ final class Claims {
 
     private boolean isKept(Volume volume) {
         Claim claim = claims.get(volume.claim());
-        return claim != null && claim.optsOut() ? volume.isAlwaysKept() : volume.isKept();
+        return (claim != null && claim.optsOut()) ? volume.isAlwaysKept() : volume.isKept();
     }
 
     private static String rebinding(Volume volume) {

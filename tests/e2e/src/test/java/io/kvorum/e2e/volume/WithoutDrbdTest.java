@@ -8,7 +8,7 @@ import io.kvorum.e2e.fixture.ScriptedCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The parts of replicated volumes that need no guest: a host without the module, and the servers' side of a failover. */
+/** The parts of replicated volumes that need no guest: a host without the module, the servers' side of a failover, and a claim that is deleted in use. */
 class WithoutDrbdTest {
     @RegisterExtension
     final Lab lab = new Lab("nodrbd", "10.89.155", 1);
@@ -28,6 +28,15 @@ class WithoutDrbdTest {
 
         site.awaitOutput(
                 "kubectl describe pvc data", "h1: the kernel module drbd is missing; install linux-image-generic");
+        site.await("h1", "kubectl get serviceaccount default");
+        site.run("""
+                kubectl create -f - <<END
+                ---
+                {apiVersion: v1, kind: Pod, metadata: {name: user}, spec: {nodeName: h1, containers: [{name: main, image: 'busybox:1'}],
+                  volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]}}
+                END
+                kubectl delete pvc data --wait=false
+                """);
         site.run("kubectl create -f "
                 + Lab.repository().resolve("tests/e2e/src/test/resources/volumes/lost-owner.yaml"));
         assertThat(request("a", 1, "EXCLUDE")).contains("\"accepted\":false", "\"volume\":null");
@@ -43,6 +52,7 @@ class WithoutDrbdTest {
         assertThat(request("b", 2, "CONFIRM")).contains("\"accepted\":false");
         assertThat(site.failure("k3s volume promote lost --node h1"))
                 .contains("since the restored snapshot", "--accept-data-loss");
+        site.awaitOutput("k3s status || true", "The claim default/data was deleted, but pod user still uses it");
     }
 
     private String request(String copy, long epoch, String transition) {
