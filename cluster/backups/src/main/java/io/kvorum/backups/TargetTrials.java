@@ -62,7 +62,7 @@ record TargetTrials(BackupContext context, Path scratch) implements Endpoint {
         return start(subject, trial -> {
             try (OpenTarget open = context.targets().open(target)) {
                 for (Location location : open.writable()) {
-                    trial.in(location);
+                    trial.in(location.server(), location.files());
                 }
             }
             return new TargetTrial(subject, "", "", List.of());

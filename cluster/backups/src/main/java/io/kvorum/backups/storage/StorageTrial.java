@@ -1,5 +1,6 @@
 package io.kvorum.backups.storage;
 
+import io.kvorum.model.Sha256;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.restic.RepositoryFiles;
 import io.kvorum.snapshot.s3.BucketVersioning;
@@ -15,7 +16,9 @@ import java.util.UUID;
 public final class StorageTrial {
     private static final String DIRECTORY = "doctor";
 
-    private final String id = UUID.randomUUID().toString();
+    /** A listing has only the files that are named like those of restic. */
+    private final String id = Sha256.hex(UUID.randomUUID().toString());
+
     private final String name = DIRECTORY + "/" + id;
     private volatile String step = "connecting";
 
@@ -34,10 +37,10 @@ public final class StorageTrial {
         }
     }
 
-    public void in(Location location) throws IOException {
-        writeAndRead(location.files(), " on " + location.server());
-        location.files().delete(name);
-        requireDeleted(location.files());
+    public void in(String server, RepositoryFiles files) throws IOException {
+        writeAndRead(files, " on " + server);
+        files.delete(name);
+        requireDeleted(files);
     }
 
     private void writeAndRead(RepositoryFiles files, String where) throws IOException {
