@@ -38,6 +38,7 @@ nav:
       - docs/operating/monitoring.md
   - 5. Back up:
       - docs/operating/backups.md
+      - docs/operating/deleted-volumes.md
       - docs/operating/snapshots.md
   - 6. Restore:
       - docs/operating/recovery.md

@@ -81,7 +81,7 @@ final class NodeDirectories {
         }
     }
 
-    /** A kubelet of an earlier release would erase the data, so the deletion waits for its upgrade. */
+    /** A kubelet without this endpoint would erase the data, so the deletion waits for its upgrade. */
     private void keep(PersistentVolume volume, String node, VolumeDirectory place, String parameters) {
         ObjectReference claim = volume.getSpec().getClaimRef();
         paths.publishIfDefault(place.root());

@@ -30,7 +30,7 @@ final class KeptDataMaintenance {
     private final Function<Path, Optional<FileSystemUsage>> disks;
     private final Function<FileSystemUsage, DiskAmount> thresholds;
     private final HourCounter counter;
-    private final Map<Long, PressureRelief> reliefs = new HashMap<>();
+    private final Map<Long, SpaceReclaimer> reclaimers = new HashMap<>();
 
     /** The oldest first. It also holds the measurements that a full disk could not store. */
     private final Map<Path, KeptEntry> entries = new LinkedHashMap<>();
@@ -58,7 +58,7 @@ final class KeptDataMaintenance {
     Duration step(long nowNanos) throws IOException {
         try {
             refresh(nowNanos);
-            Duration pause = relieve(nowNanos);
+            Duration pause = reclaim(nowNanos);
             boolean isMeasured = measureSome();
             publish(nowNanos);
             if (isMeasured && entries.size() > ErasureOrder.MAX_ENTRIES) {
@@ -104,18 +104,19 @@ final class KeptDataMaintenance {
                         .add(entry.path());
             }
         }
-        reliefs.keySet().retainAll(erasable.keySet());
+        reclaimers.keySet().retainAll(erasable.keySet());
     }
 
-    private Duration relieve(long nowNanos) throws IOException {
+    private Duration reclaim(long nowNanos) throws IOException {
         Duration pause = MAX_PAUSE;
         for (Map.Entry<Long, List<Path>> device : erasable.entrySet()) {
             Optional<FileSystemUsage> disk =
                     disks.apply(device.getValue().getFirst().resolveSibling("."));
             if (disk.isPresent()) {
-                var reading = new PressureRelief.Reading(disk.get(), thresholds.apply(disk.get()), nowNanos);
+                var reading = new SpaceReclaimer.Reading(disk.get(), thresholds.apply(disk.get()), nowNanos);
                 erase(
-                        reliefs.computeIfAbsent(device.getKey(), _ -> new PressureRelief())
+                        reclaimers
+                                .computeIfAbsent(device.getKey(), _ -> new SpaceReclaimer())
                                 .select(reading, () -> measured(device.getValue())),
                         new Grounds.DiskPressure());
                 pause = pause.compareTo(reading.pause()) < 0 ? pause : reading.pause();

@@ -1,6 +1,7 @@
 package io.kvorum.nodestate.replaced;
 
 import io.kvorum.files.Directories;
+import io.kvorum.model.release.RemoveAfter;
 import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import tools.jackson.databind.json.JsonMapper;
  * The index of release 1.1, which has one file for each replaced volume. A file stays as long as its data, so that the data still expires
  * after a rollback. Stateless.
  */
+@RemoveAfter("1.2")
 final class LegacyIndex {
     private LegacyIndex() {}
 

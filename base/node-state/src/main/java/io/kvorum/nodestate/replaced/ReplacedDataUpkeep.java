@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Erases the entries of {@link ReplacedData} when their time has ended or their disk needs the room, and reports on them. A process has
+ * Erases the entries of {@link ReplacedData} when their time has ended or their disk needs the space, and reports on them. A process has
  * one. It runs a task only while something is kept. Thread-safe.
  */
 public final class ReplacedDataUpkeep implements AutoCloseable {
@@ -123,7 +123,7 @@ public final class ReplacedDataUpkeep implements AutoCloseable {
         if (!erased.isEmpty()) {
             problems.add(new NodeProblem(
                     ProblemKind.DELETED_DATA_ERASED,
-                    "deleted or replaced data was erased before its seven days were over, because the node needed the room: "
+                    "deleted or replaced data was erased before its seven days were over, because the node needed the space: "
                             + names(erased)));
         }
         return problems;

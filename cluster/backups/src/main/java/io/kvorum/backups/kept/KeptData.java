@@ -67,7 +67,8 @@ public record KeptData(SiteInventory site, BinaryOperator<String> kubelets) {
                 boolean isOld = e instanceof KubernetesClientException rejected
                         && rejected.getCode() == HttpURLConnection.HTTP_NOT_FOUND;
                 problems.add("the kept data of node %s is unknown: %s"
-                        .formatted(name, isOld ? "it runs an earlier release" : BackupFailed.describe(e)));
+                        .formatted(
+                                name, isOld ? "its kubelet does not list any; upgrade it" : BackupFailed.describe(e)));
             }
         });
         // All nodes report the entries of a shared file system.

@@ -45,7 +45,7 @@ public record RestoreRequest(
 
     /** A volume in a backup. For kept data, {@code backup} is its ID, and {@code volume} its path. */
     public record Source(String target, String backup, String volume, Instant time, String consistency, long bytes) {
-        /** The target of kept data. As its snapshot, it makes a node of an earlier release fail instead of creating an empty volume. */
+        /** The target of kept data. As its snapshot, it makes a node that cannot restore it fail instead of creating an empty volume. */
         private static final String KEPT = "kept";
 
         static Source of(KeptVolume entry) {

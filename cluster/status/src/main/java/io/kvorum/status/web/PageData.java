@@ -111,7 +111,7 @@ final class PageData {
             case WORKLOAD_UNAVAILABLE -> "At least one workload has no available pod.";
             case SERVICE_WITHOUT_ENDPOINTS -> "At least one LoadBalancer Service has no endpoints.";
             case DELETED_DATA_KEPT -> "Deleted data is kept for up to seven days.";
-            case DELETED_DATA_ERASED -> "Deleted data was erased early, because its disk needed the room.";
+            case DELETED_DATA_ERASED -> "Deleted data was erased early, because its disk needed the space.";
             case PODS_AWAIT_QUORUM -> "Pods wait for the quorum.";
             default -> "The %s need attention (%s).".formatted(kind.check(), kind.id());
         };

@@ -2,6 +2,7 @@ package io.kvorum.kubelet.config;
 
 import io.kvorum.nodestate.NodeFile;
 import java.nio.file.Path;
+import java.util.Objects;
 
 /** The kubelet's directories and files, at the same paths as in K3s. */
 public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path containerLogs) {
@@ -22,7 +23,7 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
     }
 
     public Path data() {
-        return agent.resolve("..").normalize();
+        return Objects.requireNonNull(agent.getParent());
     }
 
     public Path images() {

@@ -2,6 +2,8 @@ package io.kvorum.kubelet.volume;
 
 import io.kvorum.files.Directories;
 import io.kvorum.kubelet.linux.ProjectQuota;
+import io.kvorum.model.linux.DiskSpace;
+import io.kvorum.model.release.RemoveAfter;
 import io.kvorum.nodestate.replaced.EntryUsage;
 import io.kvorum.nodestate.replaced.Erasure;
 import io.kvorum.nodestate.replaced.Grounds;
@@ -28,6 +30,7 @@ public record DeletedVolumes(ReplacedData store) {
     private static final Pattern CLAIM = Pattern.compile("(?:pvc-[^_/]+_)?([-a-z0-9]+)[_/]([-a-z0-9.]+)(?:/.*)?");
 
     /** Derives the origin from the directory's name, because a server of release 1.1 sends none. */
+    @RemoveAfter("1.2")
     public static Origin originOf(LocalPathDirectory directory) {
         String name = directory.root().relativize(directory.path()).toString();
         Matcher claim = CLAIM.matcher(name);
@@ -35,6 +38,7 @@ public record DeletedVolumes(ReplacedData store) {
     }
 
     /** Derives the volume's name in the same way, which relates the data to its backups. */
+    @RemoveAfter("1.2")
     public static Optional<String> describe(LocalPathDirectory directory) {
         String volume = String.valueOf(directory.path().getFileName()).split("_", 2)[0];
         return Optional.of(volume)
@@ -55,7 +59,7 @@ public record DeletedVolumes(ReplacedData store) {
             store.keep(directory.path(), root, origin, id);
         } catch (FileSystemException e) {
             // On a disk that has no room for a directory entry, the data would have to give way at once.
-            if (!String.valueOf(e.getReason()).contains("No space left on device")) {
+            if (!DiskSpace.isShortage(e)) {
                 throw e;
             }
             store.eraseUnkept(directory.path(), origin);

@@ -8,7 +8,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Erases the kept data of one file system shortly before that comes under pressure, if this helps. Not thread-safe. */
-final class PressureRelief {
+final class SpaceReclaimer {
     private static final long MAX_MARGIN_BYTES = 1L << 30;
     private static final int MAX_LEAD_PERCENT = 4;
 
