@@ -86,7 +86,7 @@ record TargetTrials(BackupContext context, Path scratch) implements Endpoint {
         String place =
                 versioning.lock().isEmpty() ? subject : "%s, which has %s,".formatted(subject, versioning.lock());
         UnaryOperator<String> kept = time ->
-                "Deleted files stay in %s %s. Until they are removed, the retention frees no space, and after a token rotation the old token still opens the earlier version of its key."
+                "Deleted files stay in %s %s. Until they are removed, the retention frees no space, and after a token rotation the old token still opens the noncurrent version of its key."
                         .formatted(place, time);
         return switch (versioning.deleted()) {
             case REMOVED -> new TargetTrial(subject, "", "", List.of());

@@ -1,7 +1,7 @@
 package io.kvorum.snapshot.s3;
 
 /**
- * The fate of the objects that are deleted from a folder of a bucket.
+ * The fate of the objects that are deleted below a prefix of a bucket.
  *
  * @param expiryDays the time for which {@link Deleted#EXPIRED_LATER} keeps them
  * @param lock describes the bucket's object lock; empty if it has none, or does not tell

@@ -35,7 +35,7 @@ record S3Requests(S3Client client, String bucket, Consumer<AwsRequestOverrideCon
     /**
      * Also succeeds if the object does not exist, to which Google Cloud Storage responds with 404.
      *
-     * @return the ID of the delete marker, if the bucket has kept the object as an earlier version
+     * @return the ID of the delete marker, if the bucket has kept the object as a noncurrent version
      */
     Optional<String> delete(String key) {
         try {

@@ -141,7 +141,7 @@ class ProviderDifferencesTest {
         "Enabled, <Filter><Tag><Key>a</Key><Value>b</Value></Tag></Filter>, '', KEPT_FOREVER",
         "Enabled, <Filter/>, <NewerNoncurrentVersions>1</NewerNoncurrentVersions>, KEPT_FOREVER"
     })
-    void onlyARuleThatCoversAllVersionsInTheFolderIsAnExpiry(
+    void onlyARuleThatCoversAllVersionsBelowThePrefixIsAnExpiry(
             String status, String filter, String retained, Deleted expected) throws IOException {
         respond("GET versioning", 200, ENABLED);
         respond("GET lifecycle", 200, """
