@@ -2,6 +2,8 @@ package io.kvorum.e2e.ha;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.regex.Pattern;
+import java.util.regex.MatchResult;
 import io.kvorum.e2e.fixture.Await;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.ServerCluster;
@@ -13,6 +15,7 @@ import java.time.Duration;
  */
 final class FencedPod {
     private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Pattern FENCED = Pattern.compile("fenced between (\\S+) and (\\S+)");
 
     private final ServerCluster cluster;
     private final String host;
@@ -52,7 +55,9 @@ final class FencedPod {
                           https://%3$s:6443/api/v1/namespaces/default/pods/%1$s
                       }
                       until get; do sleep 1; done
-                      while get; do echo serving; sleep 1; done
+                      while read asked _ </proc/uptime; get; do served=$asked; echo serving; sleep 1; done
+                      read now _ </proc/uptime
+                      echo "fenced between $served and $now"
                       cat /tmp/response
                 """.formatted(name, host, lab.address(host)));
     }
@@ -65,9 +70,16 @@ final class FencedPod {
         assertThat(log().strip()).endsWith("serving");
     }
 
-    /** The administrator can still read the log on the host. */
-    void awaitFenced() {
+    /**
+     * Waits until the pod has stopped. The administrator can still read its log on the host.
+     *
+     * @return the time since its last successful request began, which was before the partition
+     */
+    Duration awaitFenced() {
         Await.until("the end of " + name, LIMIT, () -> log().contains("kvorum.io/allow-stale-reads"), this::log);
+        MatchResult uptimes = FENCED.matcher(log()).results().findFirst().orElseThrow();
+        double seconds = Double.parseDouble(uptimes.group(2)) - Double.parseDouble(uptimes.group(1));
+        return Duration.ofMillis(Math.round(1000 * seconds));
     }
 
     private String log() {

@@ -110,11 +110,9 @@ class ThreeServersTest {
     }
 
     private static void assertFencedInPartition(String role, String host, FencedPod pod) {
-        long begun = System.nanoTime();
         lab.cut(host, HOSTS.stream().filter(other -> !other.equals(host)).toArray(String[]::new));
         try {
-            pod.awaitFenced();
-            long millis = sinceMillis(begun);
+            long millis = pod.awaitFenced().toMillis();
             System.out.println("the pod on " + role + " fenced itself after " + millis + " ms");
             assertThat(millis).isLessThan(15_000);
         } finally {
