@@ -2,12 +2,12 @@ package io.kvorum.e2e.ha;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.regex.Pattern;
-import java.util.regex.MatchResult;
 import io.kvorum.e2e.fixture.Await;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.ServerCluster;
 import java.time.Duration;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /**
  * A pod that exits when it cannot read its own object, as a database's primary does. It uses the server on its own host, which stays
