@@ -26,4 +26,9 @@ public final class BackupFailed extends EnvironmentFailed {
         String line = text.replaceAll("[\\p{Cc}\\s]+", " ").strip();
         return line.substring(0, Math.min(line.length(), 400));
     }
+
+    /** Returns true if a disk has rejected data. Only the message tells, because the disk may be another server's. */
+    public static boolean isForSpace(Throwable failure) {
+        return describe(failure).contains(" is too full");
+    }
 }

@@ -39,8 +39,9 @@ public final class DiskReserve {
         return free >= threshold && free - bytes < threshold + spareBytes;
     }
 
+    /** Returns a negative number if the reserve is in use. */
     public long availableBytes(Path directory) {
-        return Math.max(0, directory.toFile().getUsableSpace() - reservedBytes(directory));
+        return directory.toFile().getUsableSpace() - reservedBytes(directory);
     }
 
     public boolean allows(Path directory, long bytes) {

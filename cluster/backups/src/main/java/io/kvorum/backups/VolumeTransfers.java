@@ -143,7 +143,11 @@ final class VolumeTransfers {
         } catch (ResticFailed e) {
             progress.accept("failed to copy %s from %s: %s".formatted(entry.claim(), offer.target(), e.getMessage()));
         } catch (IOException | EnvironmentFailed e) {
-            enter(offer.target().equals(target) ? saved : entry.failed(BackupFailed.describe(e)));
+            if (offer.target().equals(target)) {
+                enter(saved);
+            } else if (target.isPeers() || !BackupFailed.isForSpace(e)) { // Otherwise, the node measures what it needs.
+                enter(entry.failed(BackupFailed.describe(e)));
+            }
         }
     }
 

@@ -60,9 +60,12 @@ final class GroupBackup {
         try {
             return save(deadline);
         } catch (IOException | RuntimeException e) { // affects only this group
-            return items.stream()
-                    .map(item -> VolumeResult.of(item.volume().name(), BackupFailed.describe(e)))
-                    .toList();
+            List<VolumeResult> results = new ArrayList<>();
+            for (NodeJob.Item item : items) {
+                long needed = BackupFailed.isForSpace(e) ? SpaceEstimate.neededBytes(context, item, deadline) : 0;
+                results.add(VolumeResult.failed(item.volume().name(), BackupFailed.describe(e), needed));
+            }
+            return results;
         }
     }
 

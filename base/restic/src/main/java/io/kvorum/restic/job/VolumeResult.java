@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param snapshot the ID of the new restic snapshot, if any
  * @param consistency {@link #FROZEN}, {@link #HOOK}, {@link #UNUSED}, {@link #UNCHANGED} or {@link #LIVE}, if there is a snapshot
- * @param bytes the disk space that the volume uses
+ * @param bytes the disk space that the volume uses; without a snapshot, the space that it needs if the target was too full
  * @param error empty on success; with a snapshot, the reason why it is not of one point in time
  * @param position of the saved directory; null if it was not recorded
  * @param action what a restore did with the data in the directory: {@link #KEPT}, {@link #REPLACED}, or {@link #NONE} if it had none
@@ -45,7 +45,11 @@ public record VolumeResult(
 
     /** A result without a snapshot. */
     public static VolumeResult of(String volume, String error) {
-        return new VolumeResult(volume, "", "", 0, 0, error, null, "");
+        return failed(volume, error, 0);
+    }
+
+    public static VolumeResult failed(String volume, String error, long neededBytes) {
+        return new VolumeResult(volume, "", "", neededBytes, 0, error, null, "");
     }
 
     /** The result of a restore or clean-up that has succeeded. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param server the server that stores it; empty for a bucket
  * @param problem the reason why it is not writable; empty if it is
- * @param freeBytes the space for volume data; 0 if it is unknown
+ * @param freeBytes the space for volume data; 0 if it is unknown, and negative if other files use the reserve
  * @param share null unless the target is {@code peers} and the server reports it
  */
 public record Location(
