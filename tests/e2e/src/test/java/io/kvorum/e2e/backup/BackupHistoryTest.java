@@ -37,7 +37,8 @@ class BackupHistoryTest {
     /** All hosts see /dev/shm, and it is not the file system of their data. */
     static final class InSharedMemory implements TempDirFactory {
         @Override
-        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext extension) throws IOException {
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext extension)
+                throws IOException {
             return Files.createTempDirectory(Path.of("/dev/shm"), "nas");
         }
     }
@@ -124,7 +125,9 @@ class BackupHistoryTest {
         site.configure("h2", CONFIG + "disable-agent: true\ntoken: %s\nbackup-target: %s".formatted(token, NAS));
         site.cluster.start("h2", List.of());
 
-        assertThat(site.await("h2", TO_NAS + " 2>&1")).contains("Another cluster uses").doesNotContain("incomplete");
+        assertThat(site.await("h2", TO_NAS + " 2>&1"))
+                .contains("Another cluster uses")
+                .doesNotContain("incomplete");
         site.awaitOutput("k3s status", "Another cluster uses " + NAS);
         assertThat(site.run("ls " + NAS + "/sites").lines()).hasSize(2);
 
@@ -140,8 +143,9 @@ class BackupHistoryTest {
     void aRestoredSiteKeepsItsTargetsAndGainsTheSource() {
         site.destroy(List.of("h1", "h2"));
         site.server = "h2";
-        site.run("mount --mkdir --bind %s /var/lib/copy; k3s backup restore %s --backup-target /var/lib/copy --map h1=h2 --token %s"
-                .formatted(share, lastOnNas, token));
+        site.run(
+                "mount --mkdir --bind %s /var/lib/copy; k3s backup restore %s --backup-target /var/lib/copy --map h1=h2 --token %s"
+                        .formatted(share, lastOnNas, token));
         site.cluster.start("h2", List.of());
         site.cluster.awaitReady("h2");
 

@@ -37,6 +37,7 @@ class ServerRolesTest {
         site.cluster.join("h2", "h1");
         site.cluster.awaitReady("h2");
         site.server = "h2";
+        site.await("h2", "k3s backup confirm-token --token " + site.cluster.token("h1"));
     }
 
     @Test
