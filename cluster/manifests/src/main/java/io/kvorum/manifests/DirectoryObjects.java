@@ -1,6 +1,5 @@
 package io.kvorum.manifests;
 
-import io.kvorum.apimachinery.codec.YamlDocuments;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -48,7 +47,7 @@ record DirectoryObjects(ManifestDirectory directory, ManifestApi cluster, Instan
 
     private static List<ObjectNode> objects(ManifestFile file) throws IOException {
         try {
-            List<JsonNode> documents = YamlDocuments.read(file.text());
+            List<JsonNode> documents = file.documents();
             return documents.stream().anyMatch(DirectoryObjects::isManifest)
                     ? ManifestObjects.of(documents)
                     : List.of();

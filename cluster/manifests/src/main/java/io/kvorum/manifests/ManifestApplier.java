@@ -1,6 +1,5 @@
 package io.kvorum.manifests;
 
-import io.kvorum.apimachinery.codec.YamlDocuments;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,7 +89,7 @@ final class ManifestApplier {
         if (file.text().isBlank()) {
             return finish(file, addon.applied(file), 0);
         }
-        List<ObjectNode> objects = ManifestObjects.inFileOrder(YamlDocuments.read(file.text()));
+        List<ObjectNode> objects = ManifestObjects.inFileOrder(file.documents());
         boolean isNew = !addon.checksum().equals(file.checksum());
         Optional<ObjectSet.Member> shortened = shortened(file, addon, objects);
         if (isNew) {
@@ -248,11 +247,11 @@ final class ManifestApplier {
         return withData.size() == waiting.size();
     }
 
-    /** Records the outline of an unchanged file that K3s or an earlier release applied. */
+    /** Records the outline of an unchanged file whose Addon has none. */
     void describe(ManifestFile file, Addon addon) throws IOException {
         List<ObjectNode> objects;
         try {
-            objects = ManifestObjects.inFileOrder(YamlDocuments.read(file.text()));
+            objects = ManifestObjects.inFileOrder(file.documents());
         } catch (IllegalArgumentException onlyK3sCanRead) {
             return;
         }

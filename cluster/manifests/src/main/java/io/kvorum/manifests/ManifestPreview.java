@@ -36,7 +36,7 @@ public record ManifestPreview(Path file, State state, List<ObjectNode> objects) 
                     .read(path, Instant.EPOCH)
                     .map(file -> K3sManifests.contain(file)
                             ? new ManifestPreview(path, State.REPLACED, List.of())
-                            : new ManifestPreview(path, State.APPLIED, ManifestObjects.of(file.text())));
+                            : new ManifestPreview(path, State.APPLIED, ManifestObjects.of(file.documents())));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.of(new ManifestPreview(path, State.INVALID, List.of())); // the reason may quote a Secret
         }

@@ -17,7 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param endings in the order of the file
  */
 record Outline(List<Ending> endings) {
-    /** The outline of a file that K3s or an earlier release applied. */
+    /** The outline of a file whose Addon records none, as after a migration from K3s. */
     static final Outline UNKNOWN = new Outline(List.of());
 
     /** Keeps the text below the size limit of annotations. Only the last objects of a larger file are described. */

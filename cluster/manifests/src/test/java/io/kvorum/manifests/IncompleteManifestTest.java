@@ -129,6 +129,13 @@ class IncompleteManifestTest extends ManifestsFixture {
     }
 
     @Test
+    void aFileWithOnlyACommentAndAnEndMarkerPrunesEverything() throws IOException {
+        change("# closed\n...\n");
+
+        assertThat(cluster.deleted).hasSize(3);
+    }
+
+    @Test
     void theLastObjectIsPrunedAfterABriefWaitIfItHoldsNoData() throws IOException {
         change(WHOLE + "---\n" + settings("last", "1"));
         change(WHOLE);
