@@ -1,4 +1,5 @@
-# Removes Kvorum and its data from this host. Keeps the local volumes, unless the argument is --delete-only-copies.
+# Removes Kvorum and its data from this host. Keeps the local volumes that have no current backup, unless the argument is
+# --delete-only-copies.
 [ "$(id -u)" = 0 ] || exec sudo ${K3S_DATA_DIR:+--preserve-env=K3S_DATA_DIR} "$0" "$@"
 # The service's data directory.
 [ -n "${K3S_DATA_DIR:-}" ] ||
@@ -6,10 +7,17 @@
 export K3S_DATA_DIR
 
 data=${K3S_DATA_DIR:-/var/lib/rancher/k3s}
+data=${data%/}
 if [ "${1:-}" != --delete-only-copies ] && ls "$data"/replicated/*/record >/dev/null 2>&1 &&
   ! "$bin/k3s" volume check-host --data-dir "$data"; then
   echo "Nothing was changed. To delete that data, run: $0 --delete-only-copies" >&2
   exit 1
+fi
+
+# Only a running server can prove that a backup exists outside the cluster. Without that proof, a volume is kept.
+copies=''
+if [ "${1:-}" != --delete-only-copies ] && [ -d "$data/storage/.kvorum" ] && [ -d "$data/server" ]; then
+  copies=$(timeout 120 "$bin/k3s" backup external-copies --data-dir "$data" 2>/dev/null) || copies=''
 fi
 
 # The other one of two voters would have no quorum without this server, and so could not even remove it.
@@ -73,21 +81,62 @@ remove() (
   done
 )
 
-# Moves the volumes on their file system, so that a new installation starts without them. Those in other places are not removed.
-keep_volumes() {
-  default=/var/lib/rancher/k3s kept=''
-  [ ! -L "$default" ] && [ ! -L "$default/storage" ] && ! is_mounted "$default/storage" ' ' || return 0
-  if is_mounted "$default" ' '; then parent=$default; else parent=${default%/*}; fi
-  for volume in "$default"/storage/*; do
-    if [ ! -d "$volume" ] || is_mounted "$volume" ' '; then continue; fi
-    [ -n "$kept" ] || kept=$(mktemp -d "$parent/uninstalled-volumes.XXXXXX") || return
-    mv "$volume" "$kept/" || return
-  done
-  [ -z "$kept" ] || echo "Kept the local volumes in $kept. Delete that directory when you no longer need their data."
+# Succeeds if a volume has not changed since its backup began. The file in .kvorum is written at that moment, by this host's clock.
+is_saved() {
+  printf '%s\n' "$copies" | while read -r name position path; do
+    began=${1%/*}/.kvorum/$name
+    if [ "$path" != "$1" ] || [ "$(cat "$began" 2>/dev/null)" != "$position" ] || is_mounted "$1" /; then continue; fi
+    [ "$(stat -c %Y "$began")" -le "$(date +%s)" ] && changed=$(find "$1" -cnewer "$began" -print -quit) && [ -z "$changed" ] && echo saved
+  done | grep -q saved
 }
 
-if [ "${1:-}" != --delete-only-copies ] && ! keep_volumes; then
-  echo "The local volumes could not be moved, so no data was deleted. To delete them, run: $0 --delete-only-copies" >&2
+# keep PATH NAME: moves data out of the way on its file system, so that a new installation starts without it.
+keep() {
+  [ -n "$kept" ] || kept=$(mktemp -d "$parent/uninstalled-volumes.XXXXXX") || return
+  mv "$1" "$kept/$2"
+}
+
+has_files() { [ -e "$1" ] && [ "$(ls -A "$1" 2>&1)" != '' ]; }
+
+# Deletes the volumes that have a current backup, and keeps all else that may be an only copy.
+keep_only_copies() { # DATA_DIRECTORY
+  kept='' parent=$1 storage=$1/storage
+  [ "$1" != "$default" ] || [ -L "$1" ] || is_mounted "$1" ' ' || parent=${1%/*}
+  # Other hosts may use a mounted or linked directory.
+  if [ "$1" = "$default" ] && [ ! -L "$1" ] && [ ! -L "$storage" ] && ! is_mounted "$storage" ' '; then
+    for volume in "$storage"/* "$storage"/.[!.]* "$storage"/..?*; do
+      if [ "${volume##*/}" = .kvorum ] || ! has_files "$volume" || is_mounted "$volume" ' '; then
+        continue
+      elif is_saved "$volume"; then
+        echo "Deleting $volume, which has a current backup."
+      else
+        keep "$volume" "${volume##*/}" || return
+      fi
+    done
+  elif has_files "$storage"; then
+    echo "Kept the local volumes in $(readlink -f "$storage")."
+  fi
+  if [ "$1" = "$default" ] && [ ! -L "$1" ]; then
+    # Such as another storage path, or a workload's hostPath.
+    for other in "$1"/*; do
+      case ${other##*/} in server | agent | data | rollback | replicated | storage | lock | uninstalled-volumes.*) continue ;; esac
+      ! has_files "$other" || [ -L "$other" ] || is_mounted "$other" ' ' || keep "$other" "other-${other##*/}" || return
+    done
+    ! has_files "$1/replicated/.replaced" || keep "$1/replicated/.replaced" deleted-replicated-volumes || return
+  fi
+  # These may be the only backups of a failed node. They stay encrypted with the token, which the other servers have.
+  if has_files "$1/server/backup/peers/volumes" && grep -qs '^https:' "$1/server/cluster"; then
+    keep "$1/server/backup/peers" backups-of-peers || return
+  fi
+  [ -z "$kept" ] || echo "Kept the data that may have no other copy in $kept. Delete that directory when you no longer need it."
+}
+
+default=/var/lib/rancher/k3s
+if [ "${1:-}" = --delete-only-copies ]; then
+  [ "$data" = "$default" ] || [ -L "$data/storage" ] || is_mounted "$data/storage" ' ' ||
+    remove "$data"/storage/pvc-* "$data/storage/.replaced" "$data/storage/.kvorum" "$data/replicated/.replaced"
+elif ! keep_only_copies "$default" || { [ "$data" != "$default" ] && ! keep_only_copies "$data"; }; then
+  echo "The local volumes could not all be moved${kept:+ to $kept}, so no data was deleted. To delete them, run: $0 --delete-only-copies" >&2
   exit 1
 fi
 for tool in kubectl crictl ctr etcdctl; do

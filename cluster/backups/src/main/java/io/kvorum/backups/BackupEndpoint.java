@@ -106,6 +106,7 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
                         .forEach(results::add);
                 yield withWarnings(targets, results.toJson(""));
             }
+            case "external-copies" -> result("volumes", new ExternalCopies(context).find(targets, progress), List.of());
             case "verify" -> lock.call(progress, () -> onEach(targets, name, progress, each -> each.verify(name)));
             case "prune", "prune-other-writers" ->
                 lock.call(progress, () -> onEach(targets, name, progress, each -> each.prune(request)));

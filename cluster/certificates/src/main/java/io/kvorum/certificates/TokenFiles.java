@@ -22,7 +22,7 @@ public final class TokenFiles {
     private static final Logger LOG = LoggerFactory.getLogger(TokenFiles.class);
 
     private static final String OTHER_CLUSTER =
-            ". To join another cluster, first run k3s-uninstall.sh, which deletes this host's cluster";
+            ". To join another cluster, first run k3s-uninstall.sh, which deletes this host's cluster and sets its volumes aside";
 
     private TokenFiles() {}
 

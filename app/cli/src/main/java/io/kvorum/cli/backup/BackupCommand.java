@@ -1,5 +1,8 @@
 package io.kvorum.cli.backup;
 
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+import java.io.PrintWriter;
 import io.kvorum.backups.BackupListing;
 import io.kvorum.backups.restore.RestoreOrder;
 import io.kvorum.cli.options.CommandGroup;
@@ -32,6 +35,7 @@ import tools.jackson.databind.JsonNode;
             BackupCommand.Verify.class,
             BackupCommand.Prune.class,
             BackupCommand.Erase.class,
+            BackupCommand.ExternalCopies.class,
             BackupCommand.ConfirmToken.class,
             BackupCommand.ConfirmLoss.class
         })
@@ -161,6 +165,26 @@ public final class BackupCommand extends CommandGroup {
                             flags.send(
                                     ofOtherWriters ? "prune-other-writers" : "prune", name, isDryRun, retention, null),
                             isDryRun);
+        }
+    }
+
+    /** Prints a line for each volume that has a backup outside the cluster. The uninstall script reads them. */
+    @Command(name = "external-copies", hidden = true)
+    static final class ExternalCopies implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private BackupFlags flags;
+
+        @Override
+        public Integer call() {
+            PrintWriter out = spec.commandLine().getOut();
+            for (JsonNode volume : flags.send("external-copies", "").path("volumes")) {
+                out.printf("%s %s %s%n", volume.path("name").asString(), volume.path("position").asString(), volume.path("path").asString());
+            }
+            out.flush();
+            return 0;
         }
     }
 

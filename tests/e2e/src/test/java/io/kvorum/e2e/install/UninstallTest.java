@@ -118,6 +118,33 @@ final class UninstallTest {
         assertThat(output.contains("/var/lib/rancher/uninstalled-volumes.")).isEqualTo(!kept.isEmpty());
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, changed deleted newer peer replicated unsaved", "1, changed deleted newer peer replicated saved unsaved"})
+    void onlyVolumesThatAreUnchangedSinceAnExternalBackupAreDeleted(int exitCode, String kept) {
+        run("""
+                mkdir -p /var/lib/rancher/k3s; cd /var/lib/rancher/k3s
+                mkdir -p storage/.kvorum storage/.replaced/a replicated/.replaced/a server/backup/peers/volumes
+                touch storage/.replaced/a/deleted replicated/.replaced/a/replicated server/backup/peers/volumes/peer server/token
+                echo https://h2:6443 >server/cluster
+                for name in saved changed newer unsaved; do
+                  mkdir "storage/$name data"; touch "storage/$name data/$name"; printf 7 >storage/.kvorum/$name
+                done
+                printf 8 >storage/.kvorum/newer
+                until [ -n "$(find 'storage/changed data' -cnewer storage/.kvorum/changed)" ]; do
+                  touch -d 2020-01-01 'storage/changed data/changed'
+                done
+                install /dev/stdin /usr/local/bin/k3s <<'END'
+                #!/bin/sh
+                for name in saved changed newer; do echo "$name 7 /var/lib/rancher/k3s/storage/$name data"; done
+                exit %d
+                END
+                """.formatted(exitCode));
+
+        uninstall("");
+
+        assertThat(run("find /var/lib/rancher -type f -printf '%f\\n' | sort | xargs")).isEqualTo(kept + "\n");
+    }
+
     @Test
     void onlyTheKubeletsFilesAreRemovedFromAnotherRootDirectory() {
         run("""

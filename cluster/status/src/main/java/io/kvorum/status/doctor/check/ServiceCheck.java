@@ -87,7 +87,7 @@ final class ServiceCheck {
             return List.of(new Finding(
                     Finding.Severity.ERROR,
                     "the servers reject the certificate of %s".formatted(self),
-                    "The node was revoked, or another host has taken its name. To join again, uninstall and install the agent; a revoked name needs k3s node allow first.",
+                    "The node was revoked, or another host has taken its name. To join again, uninstall the agent, which sets its volumes aside, and install it; a revoked name needs k3s node allow first.",
                     self,
                     "k3s-agent-uninstall.sh"));
         }
