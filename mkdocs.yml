@@ -94,6 +94,7 @@ nav:
       - docs/reference/backups.md
       - docs/reference/snapshots.md
       - docs/reference/data-directory.md
+      - docs/reference/deletion.md
   - "Reference: health":
       - docs/reference/status.md
       - docs/reference/status-page.md
