@@ -53,7 +53,7 @@ public final class EtcdDirectory {
         }
     }
 
-    /** Also takes the directories that an interruption or an earlier release has left. */
+    /** Takes every such directory, because an interruption can leave one. */
     private void keepDamaged(InstantSource clock) throws IOException {
         var store = new ReplacedData(dataDirectory, clock);
         for (Path root : List.of(etcd.resolveSibling(""), etcd)) {

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Completes the host's {@link RevocationRecord} before a restore, from the datastore that it replaces and from the newest snapshots. The
- * record may lack revocations, for example if the host last ran an earlier release. Used under the data directory's lock.
+ * record may lack revocations, for example if the disk was full. Used under the data directory's lock.
  */
 record ReplacedRevocations(DatastoreSettings config, InstantSource clock) {
     private static final Logger LOG = LoggerFactory.getLogger(ReplacedRevocations.class);

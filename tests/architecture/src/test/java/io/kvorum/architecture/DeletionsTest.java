@@ -44,12 +44,12 @@ class DeletionsTest {
     private static final Pattern PROGRAM = Pattern.compile(
             "rm( .*)?|lvremove|lvreduce|mkfs.*|mke2fs|wipefs|blkdiscard|dd|shred|forget|prune|invalidate(-remote)?|--discard-my-data.*|(create|wipe)-md");
 
-    private static final Pattern SHELL_COMMAND =
-            Pattern.compile("(?<![\\w./-])(rm|mv|dd|shred|truncate|lvremove|mkfs[.\\w]*|run uninstall|remove) |-delete\\b");
+    private static final Pattern SHELL_COMMAND = Pattern.compile(
+            "(?<![\\w./-])(rm|mv|dd|shred|truncate|lvremove|mkfs[.\\w]*|run uninstall|remove) |-delete\\b");
     private static final List<String> SCRIPTS = List.of("dist/install", "dist/images/helm", "dist/images/k3s-upgrade");
 
-    private static final Set<String> CATEGORIES =
-            Set.of("primitive", "gated", "kept", "command", "replicated", "derived", "scratch", "state", "ephemeral", "none");
+    private static final Set<String> CATEGORIES = Set.of(
+            "primitive", "gated", "kept", "command", "replicated", "derived", "scratch", "state", "ephemeral", "none");
     private static final Pattern ENTRY = Pattern.compile("([\\w./-]+)(?:\\*(\\d+))?");
 
     private record Declaration(String category, String name, int calls) {}
@@ -68,7 +68,8 @@ class DeletionsTest {
         found.forEach((name, calls) -> differences.add("%s*%d is not declared".formatted(name, calls)));
 
         assertThat(differences)
-                .as("send a user's data through ReplacedData or Erasure, and update tests/architecture/src/test/resources/deletions.txt")
+                .as(
+                        "send a user's data through ReplacedData or Erasure, and update tests/architecture/src/test/resources/deletions.txt")
                 .isEmpty();
     }
 
@@ -82,7 +83,9 @@ class DeletionsTest {
             }
         }
 
-        assertThat(declarations().stream().filter(each -> each.category().equals("gated")).map(Declaration::name))
+        assertThat(declarations().stream()
+                        .filter(each -> each.category().equals("gated"))
+                        .map(Declaration::name))
                 .isNotEmpty()
                 .isSubsetOf(users);
     }
@@ -96,8 +99,13 @@ class DeletionsTest {
             String name = source.path().replaceAll(".*/java/|\\.java$", "").replace('/', '.');
             count(calls, name, source.literals().stream().filter(PROGRAM.asMatchPredicate()));
         }
-        for (TextFile script : SCRIPTS.stream().flatMap(path -> Repository.files(path, "").stream()).toList()) {
-            long count = SHELL_COMMAND.matcher(script.text().replaceAll("(?m)^ *#.*", "")).results().count();
+        for (TextFile script : SCRIPTS.stream()
+                .flatMap(path -> Repository.files(path, "").stream())
+                .toList()) {
+            long count = SHELL_COMMAND
+                    .matcher(script.text().replaceAll("(?m)^ *#.*", ""))
+                    .results()
+                    .count();
             if (count > 0) {
                 calls.put(script.path(), (int) count);
             }
@@ -106,14 +114,18 @@ class DeletionsTest {
     }
 
     private static boolean isPrimitive(JavaAccess<?> access) {
-        return PRIMITIVE.matcher(access.getTargetOwner().getName() + "." + access.getName()).matches();
+        return PRIMITIVE
+                .matcher(access.getTargetOwner().getName() + "." + access.getName())
+                .matches();
     }
 
     private static void count(Map<String, Integer> calls, String className, Stream<?> uses) {
         int count = (int) uses.count();
         if (count > 0
                 && !className.startsWith(MECHANISM)
-                && !NOT_ON_NODES.matcher(className.substring("io.kvorum.".length())).matches()) {
+                && !NOT_ON_NODES
+                        .matcher(className.substring("io.kvorum.".length()))
+                        .matches()) {
             calls.merge(shortName(className), count, Integer::sum);
         }
     }
@@ -127,10 +139,14 @@ class DeletionsTest {
     private static List<Declaration> declarations() {
         List<Declaration> all = new ArrayList<>();
         String category = "";
-        for (String line : Repository.read(Path.of("../../tests/architecture/src/test/resources/deletions.txt")).text().lines().toList()) {
+        for (String line : Repository.read(Path.of("../../tests/architecture/src/test/resources/deletions.txt"))
+                .text()
+                .lines()
+                .toList()) {
             if (line.startsWith(" ")) {
                 for (Matcher entry = ENTRY.matcher(line); entry.find(); ) {
-                    all.add(new Declaration(category, entry.group(1), entry.group(2) == null ? 1 : Integer.parseInt(entry.group(2))));
+                    all.add(new Declaration(
+                            category, entry.group(1), entry.group(2) == null ? 1 : Integer.parseInt(entry.group(2))));
                 }
             } else if (!line.isBlank() && !line.startsWith("#")) {
                 assertThat(line).as("a category and a reason").matches("\\w+: .{10,}");

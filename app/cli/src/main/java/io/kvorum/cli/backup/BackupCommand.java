@@ -1,20 +1,20 @@
 package io.kvorum.cli.backup;
 
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
-import java.io.PrintWriter;
 import io.kvorum.backups.BackupListing;
 import io.kvorum.backups.restore.RestoreOrder;
 import io.kvorum.cli.options.CommandGroup;
 import io.kvorum.cli.snapshot.SnapshotS3Flags;
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** {@code backup}: backs up and restores the whole site. */
@@ -181,7 +181,11 @@ public final class BackupCommand extends CommandGroup {
         public Integer call() {
             PrintWriter out = spec.commandLine().getOut();
             for (JsonNode volume : flags.send("external-copies", "").path("volumes")) {
-                out.printf("%s %s %s%n", volume.path("name").asString(), volume.path("position").asString(), volume.path("path").asString());
+                out.printf(
+                        "%s %s %s%n",
+                        volume.path("name").asString(),
+                        volume.path("position").asString(),
+                        volume.path("path").asString());
             }
             out.flush();
             return 0;

@@ -119,7 +119,10 @@ final class UninstallTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, changed deleted newer peer replicated unsaved", "1, changed deleted newer peer replicated saved unsaved"})
+    @CsvSource({
+        "0, changed deleted newer peer replicated unsaved",
+        "1, changed deleted newer peer replicated saved unsaved"
+    })
     void onlyVolumesThatAreUnchangedSinceAnExternalBackupAreDeleted(int exitCode, String kept) {
         run("""
                 mkdir -p /var/lib/rancher/k3s; cd /var/lib/rancher/k3s
@@ -142,7 +145,8 @@ final class UninstallTest {
 
         uninstall("");
 
-        assertThat(run("find /var/lib/rancher -type f -printf '%f\\n' | sort | xargs")).isEqualTo(kept + "\n");
+        assertThat(run("find /var/lib/rancher -type f -printf '%f\\n' | sort | xargs"))
+                .isEqualTo(kept + "\n");
     }
 
     @Test
