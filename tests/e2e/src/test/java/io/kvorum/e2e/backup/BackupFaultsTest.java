@@ -79,6 +79,9 @@ class BackupFaultsTest {
     @Order(2)
     void theScheduleSavesOneBackupPerTarget() {
         site.awaitOutput("k3s backup list | grep -c ^scheduled", "2");
+        assertThat(site.json("k3s backup list").findValuesAsString("consistency"))
+                .as("the copies of a catch-up")
+                .doesNotContain("frozen");
 
         JsonNode saved = site.json(TO_PEERS);
 
