@@ -13,7 +13,6 @@ import io.kvorum.restic.DiskReserve;
 import io.kvorum.restic.job.NodeJob;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -42,10 +41,7 @@ record KeptSource(KeptEntry entry) {
     }
 
     private boolean isImage() {
-        return entry.origin().kind() == Origin.Kind.REPLICATED_COPY
-                || !Files.isDirectory(entry.path(), LinkOption.NOFOLLOW_LINKS)
-                // An entry whose description was lost.
-                || entry.path().resolve("../..").normalize().endsWith("replicated");
+        return entry.origin().kind() == Origin.Kind.REPLICATED_COPY;
     }
 
     /**

@@ -47,13 +47,7 @@ final class EntryFiles {
         }
         Description found = ChecksummedFile.read(descriptionOf(data))
                 .flatMap(EntryFiles::parse)
-                .orElseGet(() -> new Description(
-                        Origin.ofName(
-                                String.valueOf(data.getFileName()), Files.isDirectory(data, LinkOption.NOFOLLOW_LINKS)),
-                        moved.toInstant(),
-                        0,
-                        0,
-                        0));
+                .orElseGet(() -> new Description(Origin.of(data), moved.toInstant(), 0, 0, 0));
         return Optional.of(
                 new KeptEntry(data, found.origin(), found.time(), found.hours(), found.bytes(), found.inodes()));
     }

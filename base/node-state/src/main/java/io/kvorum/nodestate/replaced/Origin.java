@@ -1,5 +1,9 @@
 package io.kvorum.nodestate.replaced;
 
+import io.kvorum.nodestate.NodeFile;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -65,16 +69,24 @@ public record Origin(Kind kind, String subject, Map<String, String> details) {
         return details.getOrDefault(key, "");
     }
 
-    /** Returns the file name of the data, from which {@link #ofName} recovers the subject. */
+    /** Returns the file name of the data, from which {@link #of(Path)} recovers the subject. */
     String name(String id) {
         return "%.214s_%.8s".formatted(subject.replace('/', '_'), id).replaceAll("[^-\\w.]|^\\.", "-");
     }
 
     /** Describes data that has no readable description, such as the data that release 1.1 has kept. */
-    static Origin ofName(String name, boolean isDirectory) {
+    static Origin of(Path data) {
+        String name = String.valueOf(data.getFileName());
         String[] parts = name.split("_");
-        return parts.length == 3
-                ? of(isDirectory ? Kind.REPLACED_VOLUME : Kind.REPLICATED_COPY, parts[0] + "/" + parts[1])
-                : of(Kind.OTHER, name);
+        if (parts.length != 3) {
+            return of(Kind.OTHER, name);
+        }
+        String claim = parts[0] + "/" + parts[1];
+        if (!data.resolve("../..").normalize().endsWith(NodeFile.REPLICATED_VOLUMES.in(Path.of("")))) {
+            return of(Files.isDirectory(data, LinkOption.NOFOLLOW_LINKS) ? Kind.REPLACED_VOLUME : Kind.OTHER, claim);
+        }
+        return Files.exists(data.resolve("data"))
+                ? new Origin(Kind.REPLICATED_COPY, claim, Map.of(IMAGE, "data", OUTDATED, "true"))
+                : of(Kind.OTHER, claim);
     }
 }

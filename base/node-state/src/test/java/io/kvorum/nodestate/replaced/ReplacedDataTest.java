@@ -96,6 +96,17 @@ class ReplacedDataTest {
     }
 
     @Test
+    void aReplicatedCopyWithoutADescriptionIsNotTakenForADirectory() throws IOException {
+        Path copy = NodeFile.REPLICATED_VOLUMES.in(store.dataDirectory()).resolve(".replaced/shop_data_1");
+        Files.createFile(Files.createDirectories(copy).resolve("data"));
+
+        Origin origin = store.list().getFirst().origin();
+
+        assertThat(origin.kind()).isEqualTo(Origin.Kind.REPLICATED_COPY);
+        assertThat(origin.detail(Origin.OUTDATED)).isEqualTo("true");
+    }
+
+    @Test
     void aLostIndexIsRepaired() throws IOException {
         KeptEntry entry = keep("old");
         Directories.delete(store.dataDirectory());
