@@ -26,7 +26,7 @@ record ReplacedVolume(Path standard, Path replicated, ReplacedData store) {
 
     /**
      * Repeatable. The data of a replicated volume is copied to the standard storage path, because the volume needs its space. Without
-     * room for that, it stays in the volume's file system, beside the pods' directory.
+     * space for that, it stays in the volume's file system, beside the pods' directory.
      */
     void keep(Path data, Path root, Origin origin, String id) throws IOException, InterruptedException {
         if (!root.startsWith(replicated) || !copy(data, origin, id)) {

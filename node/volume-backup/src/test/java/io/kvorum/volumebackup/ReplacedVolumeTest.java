@@ -23,7 +23,7 @@ class ReplacedVolumeTest {
 
     @ParameterizedTest
     @CsvSource({"256M, node/storage", "32M, mounts/17000"})
-    void theFilesOfAReplicatedVolumeStayInItIfTheNodeHasNoRoom(String diskSize, String root) throws Exception {
+    void theFilesOfAReplicatedVolumeStayInItIfTheNodeLacksTheSpace(String diskSize, String root) throws Exception {
         assumeTrue(
                 run("truncate -s %s image; mkfs.ext4 -q image; mkdir node; mount -o loop image node"
                         .formatted(diskSize)),
