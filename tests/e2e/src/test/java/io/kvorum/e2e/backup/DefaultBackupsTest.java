@@ -13,6 +13,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A server without any backup flag, which later gets a second server with a small disk. */
 @Tag("backup")
@@ -98,7 +99,10 @@ class DefaultBackupsTest {
         assertThat(site.failure("k3s backup save")).contains("default/till-media needs at least");
 
         site.awaitOutput("k3s status", "no space for the backups of these volumes: default/till-media");
-        assertThat(site.json("k3s status").path("problemDetails").findValuesAsString("kind"))
+        assertThat(JsonMapper.shared()
+                        .readTree(site.attempt("h1", "k3s status -o json").out())
+                        .path("problemDetails")
+                        .findValuesAsString("kind"))
                 .contains("VolumeBackupMissing")
                 .doesNotContain("BackupFailed");
         assertThat(site.run("k3s backup list")).contains("film2", "film3");
