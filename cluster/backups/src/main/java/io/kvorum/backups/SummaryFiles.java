@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
  * The summaries in one cluster's target. Each file names its cluster, so that no cluster replaces that of another.
  *
  * @param cluster the tag of the cluster that has read them
- * @param ofOthers the summaries of other clusters. One that names no cluster is from an earlier release, and is left out.
+ * @param ofOthers the summaries of other clusters. One that names no cluster is left out.
  */
 record SummaryFiles(String cluster, List<SiteSummary> ofOthers) {
     private static final String CLUSTER = "cluster";
