@@ -158,7 +158,7 @@ final class PodRuntime implements AutoCloseable {
                 .then(() -> housekeeping.start(this::pods, workers::evict, context.events(), meters.evictions()))
                 .then(this::markRunning)
                 .await(podsCurrent::await)
-                .then(workers::markAllPodsKnown)
+                .then(() -> workers.markAllPodsKnown(staticPods::mayBeUnread))
                 .until(workers::areReadyPodsReported)
                 .then(network.localPods()::markReported);
     }

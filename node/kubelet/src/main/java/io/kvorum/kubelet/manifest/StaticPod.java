@@ -54,6 +54,11 @@ final class StaticPod {
         return Sha256.hex(text).substring(0, 32);
     }
 
+    /** Returns true for a UID that {@link #of} may have derived. The API server's UIDs contain hyphens. */
+    static boolean isUid(String uid) {
+        return uid.matches("[0-9a-f]{32}");
+    }
+
     static boolean is(Pod pod) {
         return annotation(pod, SOURCE).filter("file"::equals).isPresent()
                 && annotation(pod, MIRROR).isEmpty();

@@ -48,6 +48,10 @@ public final class StaticPods implements PodStatusSink {
     private final Map<String, Pod> pods = new ConcurrentHashMap<>();
 
     private Map<Path, Pod> manifests = Map.of();
+    /** The paths that have given no pod since the kubelet started, because they are unreadable or invalid. */
+    private final Set<Path> unread = new HashSet<>();
+
+    private volatile boolean hasUnreadManifests = true;
     private String lastWarning = "";
 
     /** {@code sink} receives the statuses of mirror pods and of all pods that are not static. */
@@ -66,10 +70,16 @@ public final class StaticPods implements PodStatusSink {
         return StaticPod.isMirror(pod);
     }
 
+    /** Returns true if a pod with this UID may belong to a manifest that could not be read yet, and so may not be an orphan. */
+    public boolean mayBeUnread(String uid) {
+        return hasUnreadManifests && StaticPod.isUid(uid);
+    }
+
     /** Starts the pods of new manifests and terminates those of removed ones. Returns false after an I/O error. */
     public boolean scan() {
         Map<Path, Pod> found = new LinkedHashMap<>();
         boolean isComplete = true;
+        unread.clear();
         for (Path path : paths) {
             isComplete &= read(path, found);
         }
@@ -86,6 +96,7 @@ public final class StaticPods implements PodStatusSink {
                     pods.remove(gone.getMetadata().getUid());
                     runner.delete().accept(gone);
                 });
+        hasUnreadManifests = !unread.isEmpty(); // only now that the pods have workers
         return isComplete;
     }
 
@@ -107,13 +118,16 @@ public final class StaticPods implements PodStatusSink {
             BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
             if (attributes.isRegularFile()) {
                 // A file that is being rewritten is often invalid for a moment.
-                parse(path).or(() -> Optional.ofNullable(manifests.get(path))).ifPresent(pod -> found.put(path, pod));
+                parse(path).or(() -> Optional.ofNullable(manifests.get(path))).ifPresentOrElse(pod -> found.put(path, pod), () -> unread.add(path));
             }
             return !attributes.isDirectory() || !paths.contains(path) || readDirectory(path, found);
         } catch (NoSuchFileException removed) {
             return true;
         } catch (IOException | UncheckedIOException failure) {
             warn(path, failure);
+            if (!manifests.containsKey(path)) {
+                unread.add(path);
+            }
             manifests.forEach((file, pod) -> {
                 if (file.startsWith(path)) {
                     found.put(file, pod);

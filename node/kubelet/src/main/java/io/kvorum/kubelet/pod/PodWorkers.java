@@ -33,6 +33,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -74,6 +75,9 @@ public final class PodWorkers implements AutoCloseable {
             .build(this::cleanUpOrphans);
     /** The UIDs of the orphans whose last cleanup failed. Used only by {@link #cleanupTask}. */
     private final Set<String> failedCleanups = new HashSet<>();
+
+    /** Accepts the UIDs of the pods that may exist although they have no worker. */
+    private volatile Predicate<String> mayBeUnknown = _ -> true;
 
     private volatile boolean areAllPodsKnown;
     private volatile boolean isStopping;
@@ -155,8 +159,13 @@ public final class PodWorkers implements AutoCloseable {
         return observer.layerBytes();
     }
 
-    /** Signals that all pods of this node are known, so that other pods in the runtime are orphans and are removed. Call it once. */
-    public void markAllPodsKnown() {
+    /**
+     * Signals that all pods of this node are known, so that other pods in the runtime are orphans and are removed. Call it once.
+     *
+     * @param exceptions accepts the UIDs of the pods whose absence is not proved at the time of the test
+     */
+    public void markAllPodsKnown(Predicate<String> exceptions) {
+        mayBeUnknown = exceptions;
         areAllPodsKnown = true;
         allocations.allCounted();
         workers.values().forEach(PodWorker::endSandboxBackoff);
@@ -281,8 +290,19 @@ public final class PodWorkers implements AutoCloseable {
     private void onRelist(Set<PodRef> all, List<PodRef> changed) {
         changed.forEach(ref -> worker(ref.uid()).ifPresent(PodWorker::wake));
         if (areAllPodsKnown) {
-            all.stream().filter(ref -> !workers.containsKey(ref.uid())).forEach(this::terminateOrphan);
+            all.stream().filter(this::isOrphan).forEach(this::terminateOrphan);
         }
+    }
+
+    /** A pod that may be unknown is an orphan too if a known pod has its name, because two versions of a pod must not keep running. */
+    private boolean isOrphan(PodRef ref) {
+        boolean isUnproved = mayBeUnknown.test(ref.uid());
+        return !workers.containsKey(ref.uid())
+                && (!isUnproved
+                        || workers.values().stream()
+                                .map(worker -> PodRef.of(worker.pod()))
+                                .anyMatch(known -> known.name().equals(ref.name())
+                                        && known.namespace().equals(ref.namespace())));
     }
 
     /** Terminates a pod that was deleted from the API while the kubelet was down. */
@@ -313,7 +333,7 @@ public final class PodWorkers implements AutoCloseable {
                 .toList();
         failedCleanups.retainAll(uids);
         for (String uid : uids) {
-            if (!workers.containsKey(uid) && !inRuntime.contains(uid)) {
+            if (!mayBeUnknown.test(uid) && !workers.containsKey(uid) && !inRuntime.contains(uid)) {
                 cleanUp(uid);
             }
         }

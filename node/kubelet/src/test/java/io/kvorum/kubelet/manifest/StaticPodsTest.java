@@ -76,6 +76,33 @@ class StaticPodsTest {
         assertThat(running).hasSize(1).isEqualTo(before);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void staticPodsAreNoOrphansUntilEveryManifestWasRead(boolean isReadable, @TempDir Path directory)
+            throws IOException {
+        String text = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: web, image: web}]}\n";
+        Path manifest = Files.writeString(directory.resolve("web.yaml"), text);
+        staticPods(directory).scan();
+        String uid = running.removeFirst().getMetadata().getUid();
+        Files.delete(manifest);
+        if (isReadable) {
+            Files.writeString(manifest, text.substring(0, 20));
+        } else {
+            Files.createSymbolicLink(manifest, manifest);
+        }
+
+        var restarted = staticPods(directory);
+        restarted.scan();
+        assertThat(restarted.mayBeUnread(uid)).isTrue();
+        assertThat(restarted.mayBeUnread("0b2a6e1c-7d0f-4c55-9a0e-3f1d2c4b5a69")).isFalse();
+
+        Files.delete(manifest);
+        Files.writeString(manifest, text);
+        restarted.scan();
+        assertThat(running).extracting(pod -> pod.getMetadata().getUid()).containsExactly(uid);
+        assertThat(restarted.mayBeUnread(uid)).isFalse();
+    }
+
     @Test
     void onlyAnIoErrorMakesAScanIncomplete(@TempDir Path directory) throws IOException {
         var pods = staticPods(directory);

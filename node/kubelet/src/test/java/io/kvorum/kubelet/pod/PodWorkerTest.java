@@ -44,6 +44,9 @@ import io.kvorum.model.task.TaskHealth;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.AddressRequests;
 import io.kvorum.network.LocalPods;
+import io.kvorum.cri.runtime.PodSandbox;
+import io.kvorum.kubelet.pod.runtime.PodLabels;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,6 +70,10 @@ class PodWorkerTest {
     private final AtomicInteger runtimeFailuresLeft = new AtomicInteger();
     private final AtomicInteger apiFailuresLeft = new AtomicInteger();
     private final List<String> deleted = new CopyOnWriteArrayList<>();
+    /** Only a relist shows these. */
+    private final List<PodSandbox> sandboxes = new CopyOnWriteArrayList<>();
+
+    private final List<String> unproved = new CopyOnWriteArrayList<>();
     private final Pod terminating = VolumeFixture.pod()
             .editMetadata()
             .withDeletionTimestamp("2020-01-01T00:00:00Z")
@@ -112,7 +119,7 @@ class PodWorkerTest {
         workers = parts.started(
                 "workers",
                 new PodWorkers(context, new Sink(), new LocalPods(List.of(IpFamily.IPV4)), isListStale::get));
-        workers.markAllPodsKnown();
+        workers.markAllPodsKnown(unproved::contains);
     }
 
     @AfterEach
@@ -195,6 +202,32 @@ class PodWorkerTest {
                 .containsEntry("shop/till", "it has not run on this node, or was removed from it");
     }
 
+    @Test
+    void aPodWhoseAbsenceIsNotProvedIsKeptUnlessAnotherHasItsName() throws Exception {
+        unproved.addAll(List.of("1", "2"));
+        Path unread = addSandbox("unread", "1");
+        Path replaced = addSandbox("till", "2");
+        Path orphan = addSandbox("orphan", "3");
+        workers.set(terminating);
+
+        workers.start();
+
+        await(() -> Files.notExists(replaced) && Files.notExists(orphan));
+        assertThat(tasks.all()).extracting(TaskHealth::subject).doesNotContain("shop/unread");
+        assertThat(unread).exists();
+    }
+
+    /** Returns the pod's directory. */
+    private Path addSandbox(String name, String uid) throws IOException {
+        sandboxes.add(PodSandbox.newBuilder()
+                .setId(uid)
+                .putLabels(PodLabels.POD_NAMESPACE, "shop")
+                .putLabels(PodLabels.POD_NAME, name)
+                .putLabels(PodLabels.POD_UID, uid)
+                .build());
+        return Files.createDirectory(podDirectory.resolveSibling(uid));
+    }
+
     private Instant now() {
         if (isClockBroken.get()) {
             throw new IllegalStateException("injected");
@@ -209,7 +242,8 @@ class PodWorkerTest {
                 response.onError(Status.UNAVAILABLE.asRuntimeException());
                 return;
             }
-            response.onNext(ListPodSandboxResponse.getDefaultInstance());
+            boolean isRelist = request.getFilter().getLabelSelectorCount() == 0;
+            response.onNext(ListPodSandboxResponse.newBuilder().addAllItems(isRelist ? sandboxes : List.of()).build());
             response.onCompleted();
         }
 
