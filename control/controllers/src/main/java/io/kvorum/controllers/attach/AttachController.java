@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.storage.CSIDriver;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachmentBuilder;
+import io.fabric8.kubernetes.api.model.storage.VolumeAttachmentSpec;
 import io.kvorum.client.ObjectApi.Dependents;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informer;
@@ -149,7 +150,7 @@ public final class AttachController extends KeyedController {
             unwantedSinceNanos.remove(key);
             return Result.done();
         }
-        return detach(key, attachment.get(), volume);
+        return detach(key, attachment.get());
     }
 
     /** Returns true if this controller may delete the attachment. Attachments that a user created under another name are not deleted. */
@@ -242,8 +243,9 @@ public final class AttachController extends KeyedController {
     }
 
     /** Detaches the volume, unless the node still uses it, because detaching would then lose data. */
-    private Result detach(ObjectKey key, VolumeAttachment attachment, Optional<PersistentVolume> volume) {
-        Optional<Node> node = nodes.find(ObjectKey.ofCluster(key.namespace()));
+    private Result detach(ObjectKey key, VolumeAttachment attachment) {
+        // The informer may lack the node, or its latest report.
+        Optional<Node> node = context.api().findCurrent(Node.class, ObjectKey.ofCluster(key.namespace()));
         if (node.isPresent() && !NodeState.isOutOfService(node.get())) {
             long now = context.nanoTime().getAsLong();
             Duration unwanted = Duration.ofNanos(now - unwantedSinceNanos.computeIfAbsent(key, _ -> now));
@@ -251,7 +253,7 @@ public final class AttachController extends KeyedController {
                 return Result.again(SETTLING.minus(unwanted));
             }
             boolean isGivenUp = unwanted.compareTo(FORCE) > 0 && !NodeState.isReady(node.get());
-            if (isInUse(volume, node.get()) && !isGivenUp) {
+            if (isInUse(attachment, node.get()) && !isGivenUp) {
                 return Result.again(LOOK);
             }
         }
@@ -260,11 +262,20 @@ public final class AttachController extends KeyedController {
         return Result.done();
     }
 
-    private static boolean isInUse(Optional<PersistentVolume> volume, Node node) {
-        return node.getStatus() != null
-                && volume.flatMap(AttachController::nameOnNode)
-                        .filter(node.getStatus().getVolumesInUse()::contains)
-                        .isPresent();
+    /** Also compares the attachment's own name, because the PersistentVolume may be missing while the node still has it mounted. */
+    private boolean isInUse(VolumeAttachment attachment, Node node) {
+        VolumeAttachmentSpec spec = attachment.getSpec();
+        List<String> inUse = node.getStatus() == null ? List.of() : node.getStatus().getVolumesInUse();
+        String prefix = DriverVolumeNames.onNode(spec.getAttacher(), "");
+        return volumes.find(ObjectKey.ofCluster(spec.getSource().getPersistentVolumeName()))
+                        .flatMap(AttachController::nameOnNode)
+                        .filter(inUse::contains)
+                        .isPresent()
+                || inUse.stream()
+                        .filter(name -> name.startsWith(prefix))
+                        .map(name -> DriverVolumeNames.attachment(
+                                spec.getAttacher(), name.substring(prefix.length()), spec.getNodeName()))
+                        .anyMatch(attachment.getMetadata().getName()::equals);
     }
 
     /** Writes the attached volumes to the node's status and returns those that were not listed before. */
