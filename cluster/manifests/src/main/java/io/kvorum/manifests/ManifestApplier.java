@@ -145,7 +145,12 @@ final class ManifestApplier {
             return Optional.empty();
         }
         ObjectNode last = objects.getLast();
-        String path = new ApiPaths(cluster).of(last).path(last);
+        Optional<ApiPaths.Resource> resource = new ApiPaths(cluster)
+                .findInGroup(last.path("apiVersion").asString(""), last.path("kind").asString(""));
+        if (resource.isEmpty()) {
+            return Optional.empty(); // the file's other objects may define the kind
+        }
+        String path = resource.get().path(last);
         String title = ObjectSet.title(last.path("kind").asString(""), last);
         boolean isInTheMiddle = !addon.complete().outline().endsWith(last);
         return cluster.find(path)

@@ -84,6 +84,13 @@ class IncompleteManifestTest extends ManifestsFixture {
         assertThat(data()).isEqualTo(before);
     }
 
+    @Test
+    void aLastObjectOfAnUnknownKindDoesNotHoldBackTheOthers() throws IOException {
+        change(WHOLE + "---\n" + settings("operator", "1") + "---\napiVersion: new.example/v1\nkind: Scale\nmetadata: {name: a}");
+
+        assertThat(cluster.value("operator")).isEqualTo("1");
+    }
+
     @ParameterizedTest
     @CsvSource({"0,0", "60,0", "60,20"})
     void blocksThatAPowerFailureFilledWithZerosChangeNothing(int start, int after) throws IOException {
