@@ -27,6 +27,7 @@ import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.TrustedPlacement;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -272,6 +273,28 @@ class HelmChartControllerTest {
         eventually(() -> assertThat(api.find(Secret.class, new ObjectKey("kube-system", "chart-values-shop"))
                         .map(Secret::getStringData))
                 .contains(Map.of("HelmChartConfigValuesContent", "b: 2")));
+    }
+
+    @Test
+    void aHelmChartConfigThatTheCacheLacksIsUsed() {
+        ApiResource configs = ApiResource.of(HelmChartConfig.class);
+        // No watch reports this object.
+        server.intercept(exchange -> {
+            if (!exchange.path().equals(configs.path(SHOP))) {
+                return false;
+            }
+            String config =
+                    "{'apiVersion':'helm.cattle.io/v1','kind':'HelmChartConfig','spec':{'valuesContent':'b: 2'}}";
+            exchange.respond(200, "application/json", config.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+            return true;
+        });
+
+        chart("chart: shop");
+        installation();
+
+        assertThat(api.find(Secret.class, new ObjectKey("kube-system", "chart-values-shop"))
+                        .map(Secret::getStringData))
+                .contains(Map.of("HelmChartConfigValuesContent", "b: 2"));
     }
 
     @Test

@@ -146,7 +146,8 @@ final class ManifestApplier {
         }
         ObjectNode last = objects.getLast();
         Optional<ApiPaths.Resource> resource = new ApiPaths(cluster)
-                .findInGroup(last.path("apiVersion").asString(""), last.path("kind").asString(""));
+                .findInGroup(
+                        last.path("apiVersion").asString(""), last.path("kind").asString(""));
         if (resource.isEmpty()) {
             return Optional.empty(); // the file's other objects may define the kind
         }

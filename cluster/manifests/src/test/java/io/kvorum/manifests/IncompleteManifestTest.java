@@ -86,7 +86,8 @@ class IncompleteManifestTest extends ManifestsFixture {
 
     @Test
     void aLastObjectOfAnUnknownKindDoesNotHoldBackTheOthers() throws IOException {
-        change(WHOLE + "---\n" + settings("operator", "1") + "---\napiVersion: new.example/v1\nkind: Scale\nmetadata: {name: a}");
+        change(WHOLE + "---\n" + settings("operator", "1")
+                + "---\napiVersion: new.example/v1\nkind: Scale\nmetadata: {name: a}");
 
         assertThat(cluster.value("operator")).isEqualTo("1");
     }

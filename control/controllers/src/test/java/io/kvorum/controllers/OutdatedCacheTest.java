@@ -113,10 +113,18 @@ class OutdatedCacheTest {
         KeyedController controller = listed(new ClaimReservations(context));
 
         assertFailsWithoutQuorum(controller, CLAIM);
-        assertThat(api.find(ResourceClaim.class, CLAIM).orElseThrow().getStatus().getReservedFor()).hasSize(1);
+        assertThat(api.find(ResourceClaim.class, CLAIM)
+                        .orElseThrow()
+                        .getStatus()
+                        .getReservedFor())
+                .hasSize(1);
 
         controller.reconcile(CLAIM);
-        assertThat(api.find(ResourceClaim.class, CLAIM).orElseThrow().getStatus().getReservedFor()).isEmpty();
+        assertThat(api.find(ResourceClaim.class, CLAIM)
+                        .orElseThrow()
+                        .getStatus()
+                        .getReservedFor())
+                .isEmpty();
     }
 
     @Test

@@ -265,7 +265,8 @@ public final class AttachController extends KeyedController {
     /** Also compares the attachment's own name, because the PersistentVolume may be missing while the node still has it mounted. */
     private boolean isInUse(VolumeAttachment attachment, Node node) {
         VolumeAttachmentSpec spec = attachment.getSpec();
-        List<String> inUse = node.getStatus() == null ? List.of() : node.getStatus().getVolumesInUse();
+        List<String> inUse =
+                node.getStatus() == null ? List.of() : node.getStatus().getVolumesInUse();
         String prefix = DriverVolumeNames.onNode(spec.getAttacher(), "");
         return volumes.find(ObjectKey.ofCluster(spec.getSource().getPersistentVolumeName()))
                         .flatMap(AttachController::nameOnNode)

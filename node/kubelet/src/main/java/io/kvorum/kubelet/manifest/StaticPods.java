@@ -118,7 +118,9 @@ public final class StaticPods implements PodStatusSink {
             BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
             if (attributes.isRegularFile()) {
                 // A file that is being rewritten is often invalid for a moment.
-                parse(path).or(() -> Optional.ofNullable(manifests.get(path))).ifPresentOrElse(pod -> found.put(path, pod), () -> unread.add(path));
+                parse(path)
+                        .or(() -> Optional.ofNullable(manifests.get(path)))
+                        .ifPresentOrElse(pod -> found.put(path, pod), () -> unread.add(path));
             }
             return !attributes.isDirectory() || !paths.contains(path) || readDirectory(path, found);
         } catch (NoSuchFileException removed) {

@@ -80,7 +80,8 @@ class StaticPodsTest {
     @ValueSource(booleans = {true, false})
     void staticPodsAreNoOrphansUntilEveryManifestWasRead(boolean isReadable, @TempDir Path directory)
             throws IOException {
-        String text = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: web, image: web}]}\n";
+        String text =
+                "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: web, image: web}]}\n";
         Path manifest = Files.writeString(directory.resolve("web.yaml"), text);
         staticPods(directory).scan();
         String uid = running.removeFirst().getMetadata().getUid();
@@ -94,7 +95,8 @@ class StaticPodsTest {
         var restarted = staticPods(directory);
         restarted.scan();
         assertThat(restarted.mayBeUnread(uid)).isTrue();
-        assertThat(restarted.mayBeUnread("0b2a6e1c-7d0f-4c55-9a0e-3f1d2c4b5a69")).isFalse();
+        assertThat(restarted.mayBeUnread("0b2a6e1c-7d0f-4c55-9a0e-3f1d2c4b5a69"))
+                .isFalse();
 
         Files.delete(manifest);
         Files.writeString(manifest, text);

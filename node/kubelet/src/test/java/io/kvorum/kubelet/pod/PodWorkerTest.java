@@ -14,6 +14,7 @@ import io.kvorum.cri.runtime.ListContainersRequest;
 import io.kvorum.cri.runtime.ListContainersResponse;
 import io.kvorum.cri.runtime.ListPodSandboxRequest;
 import io.kvorum.cri.runtime.ListPodSandboxResponse;
+import io.kvorum.cri.runtime.PodSandbox;
 import io.kvorum.cri.runtime.RuntimeServiceGrpc;
 import io.kvorum.kubelet.TaskFixture;
 import io.kvorum.kubelet.cgroup.CgroupFixture;
@@ -31,6 +32,7 @@ import io.kvorum.kubelet.linux.SecurityModules;
 import io.kvorum.kubelet.meter.KubeletMeters;
 import io.kvorum.kubelet.meter.RuntimeCallMeters;
 import io.kvorum.kubelet.meter.VolumeMeters;
+import io.kvorum.kubelet.pod.runtime.PodLabels;
 import io.kvorum.kubelet.pod.state.PodEvents;
 import io.kvorum.kubelet.probe.ProbeResults;
 import io.kvorum.kubelet.volume.FakeClusterObjects;
@@ -44,8 +46,6 @@ import io.kvorum.model.task.TaskHealth;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.AddressRequests;
 import io.kvorum.network.LocalPods;
-import io.kvorum.cri.runtime.PodSandbox;
-import io.kvorum.kubelet.pod.runtime.PodLabels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -243,7 +243,9 @@ class PodWorkerTest {
                 return;
             }
             boolean isRelist = request.getFilter().getLabelSelectorCount() == 0;
-            response.onNext(ListPodSandboxResponse.newBuilder().addAllItems(isRelist ? sandboxes : List.of()).build());
+            response.onNext(ListPodSandboxResponse.newBuilder()
+                    .addAllItems(isRelist ? sandboxes : List.of())
+                    .build());
             response.onCompleted();
         }
 
