@@ -1,118 +1,159 @@
 package io.kvorum.e2e.backup;
 
+import static io.kvorum.e2e.backup.SequenceSite.USB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs a seeded history of operator actions on a site with two backup disks and a spare host, and checks every restore against a model. */
+/**
+ * Runs a seeded history of an operator's actions and mistakes against a model. After each mistake, at most one documented command must
+ * bring back the data that was acknowledged before it. Where a disk or the application destroys data, that is the data of the last backup.
+ */
 @Tag("backup")
+@Timeout(value = 2, unit = TimeUnit.HOURS)
 class BackupSequenceTest {
     private static final long SEED = Long.getLong("test.seed", new Random().nextInt(Integer.MAX_VALUE));
-    /** Replaces the random sequence, for example {@code WRITE,BACK_UP,DRILL}. */
+    /** Replaces the random sequence, for example {@code BACK_UP,DRILL}. */
     private static final String ACTIONS = System.getProperty("site.actions", "");
 
-    private static final String USB = "/var/lib/usb";
-    private static final String READ = "kubectl exec till -- sh -c 'echo \"[$(cat /data/sales 2>/dev/null)]\"'";
+    private static final List<Application> APPLICATIONS = List.of(Application.values());
+    private static final String MANIFEST = BackupSite.DATA + "/server/manifests/stock.yaml";
+    private static final String KEY = "kubectl get secret db -o jsonpath={.data.key}";
 
     enum Action {
-        WRITE,
         BACK_UP,
+        DELETE_CLAIM,
         EMPTY,
-        RECREATE_CLAIM,
-        RESTORE_CLAIM,
+        RESTORE_WRONG_BACKUP,
+        TRUNCATE_MANIFEST,
+        BREAK_HELM,
+        CHANGE_RETENTION,
         ROTATE_TOKEN,
+        LOSE_AGENT,
         SWAP_DISK,
+        SECOND_CLUSTER,
         DRILL,
         LOSE_SITE
     }
 
-    /** A disk's newest backup, and the last data before an unconfirmed loss. */
-    private record Saved(String name, String content, String node, Optional<Saved> lost) {}
+    private record Saved(String name, String server, int disk, Map<Application, String> contents) {}
 
     @RegisterExtension
     private final Lab lab = new Lab("bkseq", "10.94.75", 2);
 
-    private final BackupSite site = new BackupSite(lab);
-    private final Map<Integer, Saved> disks = new HashMap<>();
+    private final Random random = new Random(SEED);
+    private final Map<Application, String> contents = new EnumMap<>(Application.class);
+    /** The contents since the last backup that the test has saved. Kvorum may have saved any of them by itself. */
+    private final Map<Application, Set<String>> recent = new HashMap<>();
 
-    @TempDir
-    Path images;
+    private final List<Saved> backups = new ArrayList<>();
 
-    private int disk;
+    private SequenceSite hosts;
+    private BackupSite site;
+    private String agent = "";
+    private String key;
     private int step;
-    private String spare = "h2";
-    private String content = "";
-    private String token = "token-0";
+
+    @BeforeEach
+    void createHosts(@TempDir Path images) {
+        hosts = new SequenceSite(lab, images);
+        site = hosts.site;
+    }
 
     @Test
-    @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void everyRestoreGivesTheExpectedContentOrIsRefused() {
-        var random = new Random(SEED);
-        List<Action> weighted = Stream.concat(
-                        Stream.of(Action.values()),
-                        Stream.of(Action.WRITE, Action.WRITE, Action.BACK_UP, Action.BACK_UP, Action.RESTORE_CLAIM))
-                .toList();
-        List<Action> actions = ACTIONS.isEmpty()
-                ? random.ints(Integer.getInteger("site.steps", 50), 0, weighted.size())
-                        .mapToObj(weighted::get)
-                        .toList()
-                : Stream.of(ACTIONS.split(",")).map(Action::valueOf).toList();
-        System.out.printf("./dev test backup --only sequence --seed %d: %s%n", SEED, actions);
-        connectDisk("h1");
+    void withNoFlags() {
+        hosts.startServer();
+        agent = hosts.other;
+        hosts.joinAgent();
+        run(EnumSet.range(Action.BACK_UP, Action.LOSE_AGENT));
+    }
+
+    @Test
+    void withTwoDisks() {
+        hosts.connectDisk("h1");
         site.configure(
-                "h1",
-                "token: %s\nbackup-target: [%s]\nbackup-disable-schedule: true\nbackup-retention: 2"
-                        .formatted(token, USB));
-        start("h1");
-        startPod();
-        write();
-        backUp();
+                "h1", "token: %s\nbackup-target: [%s]\nbackup-disable-schedule: true".formatted(hosts.token, USB));
+        hosts.startServer();
+        run(EnumSet.complementOf(EnumSet.of(Action.LOSE_AGENT, Action.TRUNCATE_MANIFEST, Action.BREAK_HELM)));
+    }
+
+    /** Each round has all actions in a random order, and the applications write before each. */
+    private void run(Set<Action> possible) {
+        List<Action> actions = new ArrayList<>();
+        for (int round = 0; round < Integer.getInteger("site.rounds", 3); round++) {
+            List<Action> all = new ArrayList<>(possible);
+            Collections.shuffle(all, random);
+            actions.addAll(all);
+        }
+        if (!ACTIONS.isEmpty()) {
+            actions = Stream.of(ACTIONS.split(","))
+                    .map(Action::valueOf)
+                    .filter(possible::contains)
+                    .toList();
+        }
+        System.out.printf("./dev test backup --only sequence --seed %d: %s%n", SEED, actions);
+        site.cluster.apply(site.server, Application.TILL.manifest("first", agent));
+        copyManifest(Application.STOCK.manifest("first", ""));
+        site.run(Application.helmScript("1Gi"));
+        key = site.await(site.server, KEY);
         for (Action action : actions) {
             step++;
-            perform(action);
-            site.awaitOutput(READ, "[" + content + "]");
-            System.out.printf("%s step %d, %s: [%s]%n", Instant.now(), step, action, content);
+            write();
+            Application application = APPLICATIONS.get(random.nextInt(APPLICATIONS.size()));
+            System.out.printf("%s step %d: %s, %s%n", Instant.now(), step, action, application);
+            perform(action, application);
+            awaitContents(contents);
+            assertThat(site.run(KEY)).as("the key that the chart generated").isEqualTo(key);
         }
     }
 
-    private void perform(Action action) {
+    private void perform(Action action, Application application) {
         switch (action) {
-            case WRITE -> write();
             case BACK_UP -> backUp();
-            case EMPTY -> {
-                site.run("kubectl exec till -- sh -c 'rm -f /data/*'");
-                content = "";
-            }
-            case RECREATE_CLAIM -> {
-                site.run("kubectl delete pod till; kubectl delete pvc till-data");
-                startPod();
-                content = "";
-            }
-            case RESTORE_CLAIM -> restoreClaim();
+            case DELETE_CLAIM -> deleteClaim(application);
+            case EMPTY -> empty(application);
+            case RESTORE_WRONG_BACKUP -> restoreWrongBackup(application);
+            case TRUNCATE_MANIFEST -> truncateManifest();
+            case BREAK_HELM -> breakHelm();
+            case CHANGE_RETENTION -> changeRetention(application);
             case ROTATE_TOKEN -> {
-                site.run("k3s token rotate --new-token token-" + step);
-                token = "token-" + step;
+                lastBackup();
+                hosts.token = "token-" + step;
+                site.run("k3s token rotate --new-token " + hosts.token);
                 site.await(site.server, "k3s backup verify");
             }
+            case LOSE_AGENT -> loseAgent();
             case SWAP_DISK -> {
-                disk = 1 - disk;
-                connectDisk(site.server);
+                hosts.disk = 1 - hosts.disk;
+                hosts.connectDisk(site.server);
                 backUp();
+            }
+            case SECOND_CLUSTER -> {
+                Saved saved = lastBackup();
+                hosts.runSecondCluster();
+                assertRestorable(saved, application);
             }
             case DRILL -> drill();
             case LOSE_SITE -> loseSite();
@@ -120,94 +161,199 @@ class BackupSequenceTest {
     }
 
     private void write() {
-        content = "sale-" + step;
-        site.run("kubectl exec till -- sh -c 'echo %s >/data/sales; head -c 200000 /dev/urandom >/data/receipts'"
-                .formatted(content));
+        for (Application application : APPLICATIONS) {
+            String content = "%s-%d-%d".formatted(application.label(), step, backups.size());
+            site.await(
+                    site.server,
+                    application.exec("echo %s >/data/sales; head -c 200000 /dev/urandom >/data/receipts; sync /data/*"
+                            .formatted(content)));
+            contents.put(application, content);
+            recent.computeIfAbsent(application, _ -> new HashSet<>()).add(content);
+        }
     }
 
-    private void backUp() {
-        String name = site.json("k3s backup save --name step-" + step)
+    private Saved backUp() {
+        String name = site.json("k3s backup save --name step-%d-%d".formatted(step, backups.size()))
                 .at("/backups/0/name")
                 .asString();
-        Optional<Saved> lost = Optional.ofNullable(disks.get(disk))
-                .filter(_ -> content.isEmpty())
-                .flatMap(last -> last.content().isEmpty() ? last.lost() : Optional.of(last));
-        disks.put(disk, new Saved(name, content, site.server, lost));
+        backups.add(new Saved(name, site.server, hosts.disk, Map.copyOf(contents)));
+        contents.forEach((application, content) -> recent.put(application, new HashSet<>(Set.of(content))));
+        return backups.getLast();
     }
 
-    /** After a refusal, the operator names the backup. */
-    private void restoreClaim() {
-        Saved saved = disks.get(disk);
-        String restore = "k3s backup restore --claim default/till-data --replace ";
-        Shell.Outcome outcome = site.attempt(site.server, restore);
-        assertThat(outcome.exitCode() != 0 || saved.lost().isEmpty())
-                .as("the refusal to restore an empty volume without a name")
+    /** Returns a backup that is older than the current contents. */
+    private Saved lastBackup() {
+        if (backups.isEmpty()) {
+            backUp();
+            write();
+        }
+        return backups.getLast();
+    }
+
+    /** The workload may already have a new, empty volume when the operator notices. */
+    private void deleteClaim(Application application) {
+        site.run("kubectl delete pvc %1$s --wait=false; kubectl delete pods -l app=%2$s"
+                .formatted(application.claim, application.label()));
+        if (application == Application.TILL && random.nextBoolean()) {
+            site.run("kubectl wait --for=delete pvc/till");
+            site.cluster.apply(site.server, application.manifest("again", agent));
+            site.awaitOutput(read(application), "[]");
+        } else if (application == Application.DB) {
+            site.awaitOutput(read(application), "[]");
+        } else {
+            site.run("kubectl wait --for=delete pvc/" + application.claim);
+        }
+        site.run(restore(application, ""));
+    }
+
+    /** If a backup has saved the empty volume, the command must refuse to guess, and name the backup with the data. */
+    private void empty(Application application) {
+        Saved saved = lastBackup();
+        site.run(application.exec("rm /data/*"));
+        boolean isSavedEmpty = random.nextBoolean();
+        if (isSavedEmpty) {
+            site.run("k3s backup save --name empty-" + step);
+        }
+        Shell.Outcome outcome = site.attempt(site.server, restore(application, ""));
+        assertThat(outcome.exitCode() != 0 || !isSavedEmpty)
+                .as("the refusal to restore an empty volume")
                 .isTrue();
-        Saved wanted = saved.lost().orElse(saved);
         if (outcome.exitCode() != 0) {
-            assertThat(outcome.err()).contains("name the backup", wanted.name());
-            site.awaitOutput(READ, "[" + content + "]");
-            site.run(restore + wanted.name());
+            assertThat(outcome.err()).contains("name the backup");
+            site.run(restore(application, saved.name()));
         }
-        content = wanted.content();
+        acceptRecentContent(application);
+        backUp();
     }
 
-    /** Release 1.0 has no --drill, and its guide restores on the spare host all the same. */
-    private void drill() {
-        String live = site.server;
-        boolean hasFlag = site.run("k3s backup restore --help").contains("--drill");
-        restoreOnSpare(hasFlag ? "--drill" : "");
-        site.run("kubectl exec till -- sh -c 'echo drill >/data/sales'");
-        if (hasFlag) {
-            assertThat(site.failure("k3s backup save")).contains("only reads the target");
-            assertThat(site.attempt(
-                                    spare,
-                                    "kubectl get nodes -o jsonpath={..addresses}; ip route; bridge fdb; kubectl get --raw /api/v1/nodes/%s/proxy/healthz"
-                                            .formatted(live))
-                            .out())
-                    .doesNotContain(lab.address(live))
-                    .doesNotEndWith("ok");
+    private void restoreWrongBackup(Application application) {
+        Saved saved = lastBackup();
+        Set<String> earlier = keptIds(application);
+        site.run(restore(application, saved.name()));
+        site.awaitOutput(read(application), "[" + saved.contents().get(application) + "]");
+        Set<String> kept = keptIds(application);
+        kept.removeAll(earlier);
+        assertThat(kept).as("the data that the restore replaced").hasSize(1);
+        site.run(restore(application, kept.iterator().next()));
+    }
+
+    private Set<String> keptIds(Application application) {
+        return site.json("k3s backup list --deleted")
+                .path("deleted")
+                .valueStream()
+                .filter(entry -> entry.toString().contains("\"default/" + application.claim + "\""))
+                .map(entry -> entry.path("name").asString())
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    private void truncateManifest() {
+        String whole = Application.STOCK.manifest("step-" + step, "");
+        copyManifest(whole.substring(0, random.nextBoolean() ? whole.indexOf("---") : whole.lastIndexOf("---")));
+        site.awaitOutput("kubectl get configmap stock -o jsonpath={.data.mark}", "step-" + step);
+        site.await(
+                site.server,
+                "k3s status -o json | grep -q ManifestIncomplete || ! kubectl get pvc stock --no-headers | grep -q Bound");
+        site.run("kubectl delete pods -l app=stock");
+        copyManifest(whole);
+    }
+
+    private void copyManifest(String text) {
+        site.run("mkdir -p $(dirname %1$s); cat >%1$s <<'END'\n%2$sEND".formatted(MANIFEST, text));
+    }
+
+    private void breakHelm() {
+        site.run(Application.helmScript("2Gi"));
+        site.await(
+                site.server,
+                "kubectl get pods -n kube-system -l job-name=helm-install-db -o jsonpath={..restartCount} | grep -q '[2-9]'"
+                        + " || kubectl get statefulset db -o yaml | grep -q 2Gi");
+        site.run(Application.helmScript("1Gi"));
+    }
+
+    /** Every earlier backup stays restorable, whether the number is lowered or raised. */
+    private void changeRetention(Application application) {
+        lastBackup();
+        Saved oldest = backups.stream()
+                .filter(each -> each.disk() == hosts.disk)
+                .findFirst()
+                .orElseThrow();
+        for (String setting : List.of("backup-retention: " + (random.nextInt(4) == 0 ? 30 : 1), "")) {
+            site.run("mkdir -p /etc/rancher/k3s/config.yaml.d; echo '%s' >/etc/rancher/k3s/config.yaml.d/retention.yaml"
+                    .formatted(setting));
+            site.cluster.stop(site.server);
+            hosts.startServer();
+            site.await(site.server, "k3s backup save --name retention-" + step);
         }
-        lab.powerOff(spare);
-        lab.powerOn(spare);
-        site.server = live;
+        backUp();
+        // Each mistake has a grace period of 14 backups.
+        assertRestorable(backups.size() < 8 ? oldest : backups.get(backups.size() - 2), application);
     }
 
-    private void loseSite() {
-        String lost = site.server;
-        site.cluster.reinstall(lost);
-        restoreOnSpare("");
-        site.run("kubectl delete node --ignore-not-found " + lost);
-        spare = lost;
-        content = disks.get(disk).content();
-    }
-
-    private void restoreOnSpare(String flags) {
-        Saved saved = disks.get(disk);
-        site.server = spare;
-        connectDisk(spare);
-        site.run("k3s backup restore --backup-target %s --token %s --map %s=%s --cluster-reset %s"
-                .formatted(USB, token, saved.node(), spare, flags));
-        start(spare);
+    private void assertRestorable(Saved saved, Application application) {
+        String copy = "copy-" + step;
+        site.run("k3s backup restore %s --claim default/%s --to-claim default/%s --to-node %s"
+                .formatted(saved.name(), application.claim, copy, site.server));
         site.awaitOutput(
-                "k3s status | grep -q 'wait for their restore' || kubectl get pod till -o jsonpath={.spec.nodeName}",
-                spare);
-        site.awaitOutput(READ, "[" + saved.content() + "]");
+                "cat %s/sales".formatted(site.directory(copy)), saved.contents().get(application));
+        site.run("kubectl annotate pvc %s kvorum.io/backup=false".formatted(copy));
     }
 
-    private void connectDisk(String host) {
-        site.on(
-                host,
-                "[ -e %1$s ] || mkfs.ext4 -q -m0 %1$s 400M; mkdir -p %2$s; ! mountpoint -q %2$s || umount %2$s; mount -o loop %1$s %2$s"
-                        .formatted(images.resolve(disk + ".img"), USB));
+    /** A blank host takes the agent's name. */
+    private void loseAgent() {
+        lastBackup();
+        site.cluster.reinstall(agent);
+        site.run("kubectl delete node " + agent);
+        hosts.joinAgent();
+        site.run("k3s backup restore --node %1$s --to-node %1$s".formatted(agent));
+        acceptRecentContent(Application.TILL);
     }
 
-    private void start(String host) {
-        site.cluster.start(host, List.of());
-        site.cluster.awaitReady(host);
+    private void acceptRecentContent(Application application) {
+        String content = site.await(site.server, application.exec("cat /data/sales"));
+        assertThat(content).as("the restored data of %s", application).isIn(recent.get(application));
+        contents.put(application, content);
     }
 
-    private void startPod() {
-        site.startPod("till", site.server, "busybox:1", "sleep 99999", "data");
+    private void drill() {
+        Saved saved = lastBackup();
+        String live = hosts.moveToSpare();
+        hosts.restoreSite(saved.server(), "--drill");
+        awaitContents(saved.contents());
+        site.run(Application.TILL.exec("echo drill >/data/sales"));
+        assertThat(site.failure("k3s backup save")).contains("only reads the target");
+        assertThat(site.attempt(
+                                site.server,
+                                "kubectl get nodes -o jsonpath={..addresses}; ip route; bridge fdb; kubectl get --raw /api/v1/nodes/%s/proxy/healthz"
+                                        .formatted(live))
+                        .out())
+                .doesNotContain(lab.address(live))
+                .doesNotEndWith("ok");
+        hosts.returnTo(live);
+    }
+
+    /** The site continues on the spare host with the contents of its last backup. */
+    private void loseSite() {
+        Saved saved = lastBackup();
+        String lost = hosts.moveToSpare();
+        site.cluster.reinstall(lost);
+        hosts.other = lost;
+        hosts.restoreSite(saved.server(), "");
+        site.run("kubectl delete node --ignore-not-found " + lost);
+        contents.putAll(saved.contents());
+        awaitContents(contents);
+        backups.removeIf(each -> each.disk() != hosts.disk);
+        backUp();
+    }
+
+    private void awaitContents(Map<Application, String> expected) {
+        expected.forEach((application, content) -> site.awaitOutput(read(application), "[" + content + "]"));
+    }
+
+    private static String read(Application application) {
+        return application.exec("echo \"[$(cat /data/sales 2>/dev/null)]\"");
+    }
+
+    private static String restore(Application application, String name) {
+        return "k3s backup restore %s --claim default/%s --replace".formatted(name, application.claim);
     }
 }
