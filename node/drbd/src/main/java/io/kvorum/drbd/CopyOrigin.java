@@ -39,6 +39,11 @@ record CopyOrigin(String volume, @Nullable String description) {
         return new Origin(Origin.Kind.REPLICATED_COPY, claim(), details);
     }
 
+    /** Describes the copy of a volume whose restore or migration has not completed. */
+    Origin ofUnfilledCopy() {
+        return ofCopy(false).with(Origin.UNFILLED, "true");
+    }
+
     Origin ofBlocks() {
         return Origin.of(Origin.Kind.OVERWRITTEN_BLOCKS, claim());
     }

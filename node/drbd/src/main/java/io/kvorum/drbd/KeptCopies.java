@@ -25,7 +25,10 @@ record KeptCopies(ReplacedData store, Path root) {
         storage.deleteMetadata();
         if (storage.exists(BackingStorage.DATA) && !isKept(storage)) {
             storage.prepareImage(copy.path());
-            store.keep(copy.path(), root, origin, copy.volume().replaceFirst("^pvc-", ""));
+            Origin sized = storage instanceof LogicalVolumes
+                    ? origin.with(Origin.DEVICE_BYTES, Long.toString(storage.sizeBytes(BackingStorage.DATA)))
+                    : origin;
+            store.keep(copy.path(), root, sized, copy.volume().replaceFirst("^pvc-", ""));
         }
         copy.deleteRecord();
     }

@@ -4,6 +4,7 @@ import io.kvorum.files.Directories;
 import io.kvorum.kubelet.linux.ProjectQuota;
 import io.kvorum.nodestate.replaced.EntryUsage;
 import io.kvorum.nodestate.replaced.KeptEntry;
+import io.kvorum.nodestate.replaced.KeptLogicalVolume;
 import io.kvorum.nodestate.replaced.Origin;
 import io.kvorum.nodestate.replaced.ReplacedData;
 import io.kvorum.process.Command;
@@ -29,10 +30,12 @@ record KeptSource(KeptEntry entry) {
             """;
 
     static KeptSource find(ReplacedData store, String path) throws IOException {
-        return new KeptSource(EntryUsage.measured(store.list().stream()
+        KeptEntry found = store.list().stream()
                 .filter(entry -> entry.path().toString().equals(path))
                 .findFirst()
-                .orElseThrow(() -> new BackupFailed("the node no longer keeps " + path))));
+                .orElseThrow(() -> new BackupFailed("the node no longer keeps " + path));
+        KeptLogicalVolume.of(found, store).ifPresent(KeptLogicalVolume::activate);
+        return new KeptSource(EntryUsage.measured(found));
     }
 
     /** Returns the space that a copy needs, or 0 if only the copy can tell. */

@@ -8,6 +8,8 @@ public record KeptItem(String path, Origin origin, Instant time, int hours, long
     public static final String ENDPOINT = "keptData";
 
     public static KeptItem of(KeptEntry entry) {
-        return new KeptItem(entry.path().toString(), entry.origin(), entry.time(), entry.hours(), entry.bytes());
+        String deviceBytes = entry.origin().detail(Origin.DEVICE_BYTES);
+        long bytes = deviceBytes.matches("\\d{1,18}") ? Long.parseLong(deviceBytes) : entry.bytes();
+        return new KeptItem(entry.path().toString(), entry.origin(), entry.time(), entry.hours(), bytes);
     }
 }

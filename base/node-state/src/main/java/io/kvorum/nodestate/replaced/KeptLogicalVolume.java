@@ -32,6 +32,13 @@ public record KeptLogicalVolume(String group, String name) {
         return Path.of("/dev", group, name);
     }
 
+    /** Creates the device, which is missing after a reboot of a host that does not activate the volume group. */
+    public void activate() {
+        if (!Files.exists(device())) {
+            Lvm.run("lvchange", "--activate=y", device());
+        }
+    }
+
     /** Returns 0 if it no longer exists. */
     public long bytes() {
         return Lvm.volumeBytes(group, name);

@@ -30,6 +30,12 @@ public record Origin(Kind kind, String subject, Map<String, String> details) {
     /** A detail of a replicated copy: {@code true} if it may lack writes that the other copy has. */
     public static final String OUTDATED = "outdated";
 
+    /** A detail of a replicated copy: {@code true} if a restore or migration was still filling its volume. */
+    public static final String UNFILLED = "unfilled";
+
+    /** A detail of a replicated copy that links to a logical volume: the size of that volume. */
+    public static final String DEVICE_BYTES = "deviceBytes";
+
     /** The reason why the data is no longer in use. The names are part of the stored format. */
     public enum Kind {
         /** The directory of a deleted local-path volume. */
@@ -52,6 +58,12 @@ public record Origin(Kind kind, String subject, Map<String, String> details) {
 
     public static Origin of(Kind kind, String subject) {
         return new Origin(kind, subject, Map.of());
+    }
+
+    public Origin with(String key, String detail) {
+        Map<String, String> changed = new TreeMap<>(details);
+        changed.put(key, detail);
+        return new Origin(kind, subject, changed);
     }
 
     /** Returns the namespace of the claim; empty for data that belongs to no claim. */

@@ -188,6 +188,7 @@ public record ReplacedData(Path dataDirectory, InstantSource clock) {
         for (KeptEntry entry : list()) {
             if (mayErase.test(entry)
                     && !isHeld(entry)
+                    && KeptLogicalVolume.of(entry, this).isEmpty()
                     && EntryUsage.device(entry.directory()) == EntryUsage.device(directory)) {
                 candidates.add(EntryUsage.measured(entry));
             }

@@ -51,6 +51,20 @@ class ReplacedDataTest {
     }
 
     @Test
+    void aLogicalVolumeIsListedWithItsSizeAndDoesNotGiveWayToFiles() throws IOException {
+        Path copies = NodeFile.REPLICATED_VOLUMES.in(store.dataDirectory());
+        Path copy = Files.createDirectories(copies.resolve("copy"));
+        Files.createSymbolicLink(copy.resolve("data"), Path.of("/dev/absent/kvorum_1_data"));
+        Files.write(copy.resolve("record"), new byte[1 << 20]);
+        Origin origin = Origin.of(Origin.Kind.REPLICATED_COPY, "shop/data").with(Origin.DEVICE_BYTES, "1073741824");
+        store.keep(copy, copies, origin, "1");
+
+        store.makeRoom(copies, 0, copies.toFile().getUsableSpace() + (512 << 10));
+
+        assertThat(store.list().stream().map(KeptItem::of).map(KeptItem::bytes)).containsExactly(1L << 30);
+    }
+
+    @Test
     void anEntryWithTheSameIdIsNotOverwritten() throws IOException {
         KeptEntry first = keep("first");
         KeptEntry second = keep("second");

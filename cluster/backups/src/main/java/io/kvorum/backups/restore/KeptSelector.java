@@ -3,6 +3,7 @@ package io.kvorum.backups.restore;
 import io.kvorum.backups.kept.KeptVolume;
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.SiteInventory;
+import io.kvorum.nodestate.replaced.Origin;
 import io.kvorum.restic.BackupFailed;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -68,6 +69,8 @@ record KeptSelector(String claim, List<KeptVolume> entries, Optional<LocalVolume
                 .thenComparing(KeptVolume::isTrusted);
         return entries.stream()
                 .filter(KeptVolume::wasDeleted)
+                // A failed restore leaves a later volume of the same origin, which must not hide its source.
+                .filter(entry -> entry.item().origin().detail(Origin.UNFILLED).isEmpty())
                 .filter(entry -> live.filter(
                                 volume -> volume.origin().equals(entry.source().origin()))
                         .isEmpty())

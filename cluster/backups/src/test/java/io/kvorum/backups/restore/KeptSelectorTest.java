@@ -102,6 +102,20 @@ class KeptSelectorTest {
     }
 
     @Test
+    void theVolumeOfAFailedRestoreDoesNotHideItsSource() {
+        KeptVolume source = entry("h1", Origin.Kind.REPLICATED_COPY, "pvc-real", 1, false);
+        Origin later = entry("h1", Origin.Kind.REPLICATED_COPY, "pvc-real", 2, true).item().origin();
+        KeptVolume abandoned = KeptVolume.of(
+                "h1",
+                true,
+                new KeptItem("/storage/.replaced/later", later.with(Origin.UNFILLED, "true"), Instant.EPOCH, 0, BYTES));
+
+        assertThat(select(Optional.empty(), source, abandoned)).contains(source);
+        assertThat(select(backupOf(source, BYTES), source, abandoned)).contains(source);
+        assertNeedsName(Optional.empty(), abandoned);
+    }
+
+    @Test
     void anAgentThatDidNotHaveTheVolumeDoesNotDisplaceTheBackup() {
         assertNeedsName(backupOf(real, BYTES), deleted("agent", "pvc-real", 1));
     }
