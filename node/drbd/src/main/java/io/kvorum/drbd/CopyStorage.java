@@ -1,10 +1,12 @@
 package io.kvorum.drbd;
 
+import io.kvorum.client.objects.NodeState;
 import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.process.CommandFailed;
-import io.kvorum.replication.DeviceState.Disk;
 import io.kvorum.replication.ReplicatedVolume;
+import io.kvorum.replication.Transition;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,19 +17,25 @@ final class CopyStorage {
     /** DRBD writes its bitmap shortly after the link has closed. */
     private static final int MAX_ATTEMPTS = 4;
 
-    private final String node;
+    private final DrbdHost host;
     private final KeptCopies kept;
     private final CopyDirectory directory;
     private final DrbdDevice device;
     private final RecordClient records;
+    private final VerificationMarks marks;
     private int failedAttempts;
 
     CopyStorage(DrbdHost host, CopyDirectory directory, DrbdDevice device, RecordClient records) {
-        this.node = host.node();
+        this.host = host;
+        this.marks = new VerificationMarks(directory.id(), System::nanoTime);
         this.kept = host.kept();
         this.directory = directory;
         this.device = device;
         this.records = records;
+    }
+
+    VerificationMarks marks() {
+        return marks;
     }
 
     /** Lets kept data give way to the volume's requested size. */
@@ -42,13 +50,16 @@ final class CopyStorage {
     boolean dispose(ReplicatedVolume volume) throws IOException {
         CopyOrigin origin = records.origin();
         var copy = new CopyDisposal.Stopped(
-                directory.id(), node, records.stored().map(ReplicatedVolume::record), device.hasStorage());
+                directory.id(), host.node(), records.stored().map(ReplicatedVolume::record), device.hasStorage());
         switch (CopyDisposal.of(volume, copy, origin.isNeverKept())) {
             case CopyDisposal.Wait() -> {
                 return false;
             }
             case CopyDisposal.Keep(boolean isComplete) ->
-                kept.keep(directory, device.storage(), origin.ofCopy(isComplete));
+                kept.keep(
+                        directory,
+                        device.storage(),
+                        volume.awaitsData() ? origin.ofUnfilledCopy() : origin.ofCopy(isComplete));
             case CopyDisposal.Erase(Grounds grounds) -> kept.erase(directory, device.storage(), grounds);
         }
         return true;
@@ -65,22 +76,21 @@ final class CopyStorage {
             failedAttempts = 0;
             return;
         }
+        boolean isOwnerReady = host.nodes()
+                .apply(volume.record().owner().node())
+                .filter(NodeState::isReady)
+                .isPresent();
+        // Only a transition proves that the record and the Node do not come from a server without a quorum.
+        if (!marks.maySetAside(volume, isOwnerReady) || !records.request(Transition.CONFIRM)) {
+            throw new IOException(
+                    "the whole copy must be set aside, which waits until the other one has been mounted for %d minutes"
+                            .formatted(VerificationMarks.OWNER_UPTIME.toMinutes()));
+        }
         LOG.atWarn()
                 .addKeyValue("volume", volume.name())
                 .log("setting a copy of a replicated volume aside, because its differing blocks cannot be kept alone");
         stop.run();
         kept.keep(directory, device.storage(), records.origin().ofCopy(false));
-    }
-
-    /** A previous owner has marks too, for all areas that it wrote to last, and so has the target of an interrupted resynchronization. */
-    static boolean hasDifferences(ReplicatedVolume volume, DeviceStatus status) {
-        boolean isVerificationOpen =
-                volume.spec().verification() > volume.lastVerification().verification();
-        return status.outOfSyncBytes() > 0
-                && status.state().disk() != Disk.INCONSISTENT
-                && status.state().disk() != Disk.FAILED
-                && (isVerificationOpen
-                        || status.outOfSyncBytes() <= volume.lastVerification().differingBytes());
     }
 
     private boolean keepBlocks(ReplicatedVolume volume, long markedBytes) throws IOException {
@@ -95,7 +105,7 @@ final class CopyStorage {
                             records.origin().ofBlocks(),
                             directory.id() + volume.spec().verification());
             return true;
-        } catch (IOException | CommandFailed e) {
+        } catch (IOException | UncheckedIOException | CommandFailed e) {
             if (++failedAttempts < MAX_ATTEMPTS) {
                 throw e;
             }

@@ -22,19 +22,21 @@ final class CopyWorker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CopyWorker.class);
     private static final Duration ACTIVE_INTERVAL = Duration.ofMillis(500);
     private static final Duration SETTLED_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration DISK_INTERVAL = Duration.ofSeconds(5);
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
     private final DrbdHost host;
     private final CopyDirectory directory;
     private final RecordClient records;
     private final BackgroundTask task;
+    private final HungDiskReporter disk;
+    private final BackgroundTask diskTask;
     private final Stopwatch unreportedProgress = new Stopwatch();
     private final AtomicBoolean isOutdated = new AtomicBoolean(true);
     private volatile @Nullable LocalCopy copy;
     private volatile Optional<ReplicatedVolume> known = Optional.empty();
     private volatile boolean isOrphan;
     private boolean isSettled;
-    private boolean isPaused;
 
     CopyWorker(DrbdHost host, CopyDirectory directory) {
         this.host = host;
@@ -48,18 +50,30 @@ final class CopyWorker implements AutoCloseable {
                 .onPlatformThread()
                 .uninterruptible()
                 .build(this::run);
+        this.disk = new HungDiskReporter(host.arbiter(), directory, System::nanoTime, this::refresh);
+        this.diskTask = BackgroundTask.named("volume-disk")
+                .subject(directory.volume())
+                .every(() -> DISK_INTERVAL)
+                .backoff(Duration.ofSeconds(1), DISK_INTERVAL)
+                .expecting(IOException.class, UncheckedIOException.class, EnvironmentFailed.class)
+                .build(this::checkDisk);
     }
 
     void start() {
         task.start();
+        diskTask.start();
     }
 
     /** The listing may be older than this worker's record, so it only makes the worker read its own. */
     void compareWith(Optional<ReplicatedVolume> listed) {
         if (!listed.equals(known)) {
-            isOutdated.set(true);
-            task.wake();
+            refresh();
         }
+    }
+
+    private void refresh() {
+        isOutdated.set(true);
+        task.wake();
     }
 
     void wakeIf(IntPredicate hasDeviceChanged) {
@@ -77,17 +91,24 @@ final class CopyWorker implements AutoCloseable {
         return task.isClosed();
     }
 
+    private void checkDisk() throws IOException {
+        LocalCopy current = copy;
+        if (current != null) {
+            disk.observe(HungDisk.read(current.disks()));
+        }
+    }
+
     private void run() throws IOException {
         Optional<LocalCopy> local = records.volume().or(records::stored).map(this::local);
         try {
             if (local.isPresent()) {
                 local.get().checkDevice();
             }
-            if (local.filter(LocalCopy::hasHungDisk).isPresent()) {
-                pause();
+            // An owner with a hung disk must not exclude its peer, and stays frozen when the peer takes over.
+            if (disk.isHung()) {
+                isSettled = false;
                 return;
             }
-            isPaused = false;
             if (isOutdated.getAndSet(false)) {
                 records.refresh();
             }
@@ -102,24 +123,6 @@ final class CopyWorker implements AutoCloseable {
             isOutdated.set(true);
             local.ifPresent(LocalCopy::arbiterFailed);
             throw e;
-        }
-    }
-
-    /** A copy with a hung disk only reports that. An owner thus cannot exclude its peer, and stays frozen when the peer takes over. */
-    private void pause() throws IOException {
-        isSettled = false;
-        isOutdated.set(true);
-        if (!isPaused) {
-            String problem = "its disk has completed no request for %d s".formatted(HungDisk.LIMIT.toSeconds());
-            CopyReport last = records.volume()
-                    .or(records::stored)
-                    .map(volume -> volume.report(directory.id()))
-                    .orElse(CopyReport.NONE);
-            records.reportOnly(new CopyReport(CopyReport.Activity.STOPPED, 0, problem, last.results(), true));
-            isPaused = true;
-            LOG.atError()
-                    .addKeyValue("volume", directory.volume())
-                    .log("the disk of a replicated volume hangs; check it");
         }
     }
 
@@ -148,14 +151,14 @@ final class CopyWorker implements AutoCloseable {
         local(volume).stop();
         if (local(volume).storage().dispose(volume) && records.request(Transition.FORGET)) {
             LOG.atInfo().addKeyValue("volume", volume.name()).log("removed a copy of a replicated volume");
-            task.cancel();
+            cancel();
         }
     }
 
     private boolean stopOrphan(Optional<LocalCopy> local) throws IOException {
         boolean isStopped = local.isEmpty() || local.get().stopIfUnused();
         if (isStopped && Files.notExists(directory.path())) {
-            task.cancel();
+            cancel();
         }
         return isStopped;
     }
@@ -192,11 +195,13 @@ final class CopyWorker implements AutoCloseable {
     }
 
     void cancel() {
+        diskTask.cancel();
         task.cancel();
     }
 
     @Override
     public void close() {
+        diskTask.close();
         task.close();
     }
 }

@@ -17,6 +17,7 @@ import io.kvorum.replication.Transition;
 import io.kvorum.replication.VolumePaths;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -52,7 +53,6 @@ final class LocalCopy {
     private final Operations operations;
     private final CopyMaintenance maintenance;
     private final HangRecovery recovery;
-    private final HungDisk disk = new HungDisk(System::nanoTime);
     private final Stopwatch disconnected = new Stopwatch();
     private final Stopwatch connecting = new Stopwatch();
     private final Stopwatch frozen = new Stopwatch();
@@ -90,8 +90,9 @@ final class LocalCopy {
         return storage;
     }
 
-    boolean hasHungDisk() {
-        return disk.isHung();
+    /** Returns the block devices below an attached copy, without I/O. Any thread may call it. */
+    List<Path> disks() throws IOException {
+        return device.status().isPresent() ? device.disks() : List.of();
     }
 
     /** See {@link CopyPlan#isFinal}. */
@@ -105,7 +106,6 @@ final class LocalCopy {
     void checkDevice() throws IOException {
         Optional<DeviceStatus> status = device.status();
         recovery.observe(status.orElse(null));
-        disk.observe(HungDisk.read(status.isPresent() ? device.disks() : List.of()));
         checkIsolation(status.map(DeviceStatus::state));
         // The owner's time also runs while the next request waits for a leader election.
         var _ = disconnected.hasHeld(
@@ -191,8 +191,10 @@ final class LocalCopy {
         if (!isPrimary) {
             hasFormatted = false;
         }
+        storage.marks().observe(volume);
         if (state != null) {
             maintenance.observe(state);
+            storage.marks().observe(state);
         }
         if (stable.hasHeld(state != null && state.isSynchronized(), STABLE)) {
             repetitions.clear();
@@ -290,7 +292,8 @@ final class LocalCopy {
 
     /** The owner connects, and overwrites the marked blocks, only after this copy has joined. Returns true if it may join. */
     private boolean keepDifferences(ReplicatedVolume volume) throws IOException {
-        Optional<DeviceStatus> status = device.status().filter(found -> CopyStorage.hasDifferences(volume, found));
+        Optional<DeviceStatus> status =
+                device.status().filter(found -> storage.marks().areDifferences(volume, found));
         return status.isEmpty()
                 || (operations.run(
                                 "keep differing blocks",

@@ -43,11 +43,6 @@ final class RecordClient {
         return new CopyOrigin(copy.volume(), last.description());
     }
 
-    /** Reports without using the disk. It discards the response, because a copy may act only on a record that it has stored. */
-    void reportOnly(CopyReport report) throws IOException {
-        var _ = arbiter.send(new Arbiter.Request(copy.volume(), copy.id(), 0, null, null, null, report, false));
-    }
-
     void refresh() throws IOException {
         send(null, null, false);
     }

@@ -1,17 +1,11 @@
 package io.kvorum.drbd;
 
-import static io.kvorum.drbd.Volumes.copy;
-import static io.kvorum.replication.Copy.State.CURRENT;
-import static io.kvorum.replication.Copy.State.STALE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.files.Directories;
 import io.kvorum.nodestate.replaced.Origin;
 import io.kvorum.nodestate.replaced.ReplacedData;
-import io.kvorum.replication.CopyReport;
-import io.kvorum.replication.DeviceState;
-import io.kvorum.replication.ReplicatedVolume;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -58,26 +52,6 @@ class DifferingBlocksTest {
         write("metadata", BITMAP, (byte) 0b11);
 
         assertThatThrownBy(() -> read(markedBytes)).hasMessageContaining("does not mark");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "1, 4096, 4096, OUTDATED, true",
-        "2, 0, 4096, UP_TO_DATE, true",
-        "1, 4096, 0, OUTDATED, false",
-        "1, 0, 4096, OUTDATED, false",
-        "1, 4096, 4194304, CONSISTENT, false",
-        "1, 4096, 4096, INCONSISTENT, false"
-    })
-    void onlyTheMarksOfAReportedOrInterruptedVerificationAreDifferences(
-            long due, long reportedBytes, long markedBytes, DeviceState.Disk disk, boolean expected) {
-        var results = new CopyReport.Results(0, 1, reportedBytes, false);
-        ReplicatedVolume volume = Volumes.of(Volumes.record(5, copy("a", CURRENT), copy("b", STALE)), due, false)
-                .with("a".repeat(16), new CopyReport(CopyReport.Activity.MOUNTED, 0, "", results));
-        var state = new DeviceState(DeviceState.Link.CONNECTING, false, false, disk, DeviceState.Disk.UNKNOWN, false);
-
-        assertThat(CopyStorage.hasDifferences(volume, new DeviceStatus(state, 0, markedBytes, false)))
-                .isEqualTo(expected);
     }
 
     private DifferingBlocks read(long markedBytes) throws IOException {

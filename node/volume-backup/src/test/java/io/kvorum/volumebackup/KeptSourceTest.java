@@ -61,12 +61,14 @@ class KeptSourceTest {
     /** Keeps an image that was copied while it was mounted, like that of an owner that has lost power. */
     private KeptSource keep(String fill) throws IOException {
         assumeTrue(
-                shell("truncate -s 32M image; mkfs.ext4 -q -b4096 image; mkdir mount copy; unshare -m mount -o loop image mount")
+                shell(
+                                "truncate -s 32M image; mkfs.ext4 -q -b4096 image; mkdir mount copy; unshare -m mount -o loop image mount")
                         .run()
                         .succeeded(),
                 "no loop device can be had");
         Files.writeString(directory.resolve("fill"), fill);
-        shell("unshare -m sh -ec 'mount -o loop image mount; cd mount; sh -e ../fill; sync -f .; cp ../image ../copy/data'")
+        shell(
+                        "unshare -m sh -ec 'mount -o loop image mount; cd mount; sh -e ../fill; sync -f .; cp ../image ../copy/data'")
                 .runOrThrow();
         var store = new ReplacedData(directory, InstantSource.system());
         Origin origin = Origin.of(Origin.Kind.REPLICATED_COPY, "shop/db").with(Origin.IMAGE, "data");

@@ -104,7 +104,9 @@ class KeptSelectorTest {
     @Test
     void theVolumeOfAFailedRestoreDoesNotHideItsSource() {
         KeptVolume source = entry("h1", Origin.Kind.REPLICATED_COPY, "pvc-real", 1, false);
-        Origin later = entry("h1", Origin.Kind.REPLICATED_COPY, "pvc-real", 2, true).item().origin();
+        Origin later = entry("h1", Origin.Kind.REPLICATED_COPY, "pvc-real", 2, true)
+                .item()
+                .origin();
         KeptVolume abandoned = KeptVolume.of(
                 "h1",
                 true,
