@@ -67,11 +67,15 @@ record BackupContext(
         return all.stream().filter(loss -> !confirmed.contains(loss.id())).toList();
     }
 
-    /** Returns true if the default target has no volume to save, and had none at its last backup. Needs no quorum. */
+    /**
+     * Returns true if the default target had no volume at its last backup, and has none to save or waits for the end of an upgrade. Needs
+     * no quorum.
+     */
     boolean isAtRest(BackupTarget target) throws IOException {
         return settings.isDefault(target)
-                && site.volumes().stream()
-                        .allMatch(volume -> volume.excluded() || !SecondCopies.hasSettled(volume, server.now()))
+                && (site.volumes().stream()
+                                .allMatch(volume -> volume.excluded() || !SecondCopies.hasSettled(volume, server.now()))
+                        || site.hasOutdatedNode())
                 && state(target).peek().volumes().isEmpty();
     }
 

@@ -98,13 +98,13 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
                         .formatted(
                                 name.isEmpty() ? "on-demand" : name,
                                 context.server().now().getEpochSecond());
-                var results = new TargetResults(context.settings(), progress);
+                var results = new TargetResults(context.settings(), "", progress);
                 lock.call(
                                 progress,
                                 () -> new BackupRound(context, BackupOccasion.onDemand(full), targets, _ -> false)
                                         .save(progress))
                         .forEach(results::add);
-                yield withWarnings(targets, results.toJson(""));
+                yield withWarnings(targets, results.toJson());
             }
             case "external-copies" -> result("volumes", new ExternalCopies(context).find(targets, progress), List.of());
             case "verify" -> lock.call(progress, () -> onEach(targets, name, progress, each -> each.verify(name)));
@@ -181,11 +181,11 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
     private ObjectNode onEach(
             List<BackupTarget> targets, String name, Consumer<String> progress, TargetOperation operation)
             throws InterruptedException {
-        var results = new TargetResults(context.settings(), progress);
+        var results = new TargetResults(context.settings(), name, progress);
         for (BackupTarget target : targets) {
             results.add(target, operation.run(new BackupOperations(context, target, progress)));
         }
-        return results.toJson(name);
+        return results.toJson();
     }
 
     ObjectNode restore(

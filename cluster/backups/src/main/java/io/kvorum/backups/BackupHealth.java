@@ -349,10 +349,13 @@ final class BackupHealth {
                 .labelNames("target")
                 .callback(gauge -> {
                     try {
-                        context.settings()
-                                .targets()
-                                .forEach(target -> gauge.call((double) value.applyAsLong(target), target.text()));
-                    } catch (StoreException e) {
+                        for (BackupTarget target : context.settings().targets()) {
+                            // An alert on the age of the last backup would fire for a target that has nothing to save.
+                            if (!context.isAtRest(target)) {
+                                gauge.call((double) value.applyAsLong(target), target.text());
+                            }
+                        }
+                    } catch (IOException | StoreException e) {
                         LOG.atDebug().setCause(e).log("failed to read the backup state for the metrics");
                     }
                 })

@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /** The operations on one target, which record their results. Except for {@link #list}, the caller holds the backup lock. */
 record BackupOperations(BackupContext context, BackupTarget target, Consumer<String> progress) {
+    static final String NO_BACKUP = "there is no backup of this cluster";
+
     private static final Logger LOG = LoggerFactory.getLogger(BackupOperations.class);
 
     /**
@@ -210,10 +212,12 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
                 damaged.addAll(report.damaged());
             } else if (name.isEmpty()) {
                 outcome.problems().addAll(catalogue.problems());
-                outcome.problems().add("there is no backup of this cluster");
+                outcome.problems().add(NO_BACKUP);
             }
         });
-        if ((name.isEmpty() && counts(result)) || !damaged.isEmpty()) {
+        boolean isUnused = context.settings().isDefault(target)
+                && context.state(target).peek().savedAt().equals(Instant.EPOCH);
+        if ((name.isEmpty() && !isUnused && counts(result)) || !damaged.isEmpty()) {
             context.state(target)
                     .update(state -> state.tested(context.server().now(), result.problems())
                             .withDamage(damaged));

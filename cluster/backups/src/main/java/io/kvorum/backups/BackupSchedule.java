@@ -1,5 +1,6 @@
 package io.kvorum.backups;
 
+import io.kvorum.backups.node.SiteInventory.SiteNode;
 import io.kvorum.backups.repository.BackupKeys;
 import io.kvorum.backups.state.ClusterLock;
 import io.kvorum.backups.state.TargetState;
@@ -71,6 +72,15 @@ final class BackupSchedule implements AutoCloseable {
         return last.failures() == 0
                 ? slot > state.slot()
                 : last.time().getEpochSecond() < slot || last.isOlderThan(RETRY.after(last.failures()), now);
+    }
+
+    /** A backup that has missed a node is repeated when that node is back, however long the intervals have grown meanwhile. */
+    static boolean hasNodeReturned(TargetState state, List<SiteNode> nodes, Instant now) {
+        TargetState.Attempt last = state.backup();
+        return last.isOlderThan(RETRY.after(1), now)
+                && nodes.stream()
+                        .anyMatch(
+                                node -> node.isReady() && last.error().contains(VolumeTransfers.notReady(node.name())));
     }
 
     /** A failed test is repeated after the next complete backup, at growing intervals because it downloads much. */
@@ -156,6 +166,7 @@ final class BackupSchedule implements AutoCloseable {
         try {
             return !context.isAtRest(target)
                     && (isBackupDue(state, slot(now()), now())
+                            || hasNodeReturned(state, context.site().nodes(), now())
                             || isFromTheFuture(target, state)
                             || SecondCopies.of(context)
                                     .isDue(target, context.site().volumes(), now()));

@@ -5,6 +5,7 @@ import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.snapshot.schedule.CronTimes;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
@@ -47,8 +48,14 @@ public record BackupSettings(
      * use one bucket or link at once.
      */
     Optional<CronTimes> schedule(String caHash) {
-        int minutes = Math.floorMod(caHash.hashCode(), 3 * 60) + 60;
-        String text = isNightly() ? "%d %d * * *".formatted(minutes % 60, minutes / 60) : cron;
-        return text.isEmpty() ? Optional.empty() : Optional.of(CronTimes.parse(text, ZoneId.systemDefault()));
+        return schedule(caHash, ZoneId.systemDefault());
+    }
+
+    Optional<CronTimes> schedule(String caHash, ZoneId zone) {
+        if (isNightly()) {
+            LocalTime time = LocalTime.of(1, 0).plusMinutes(Math.floorMod(caHash.hashCode(), 3 * 60));
+            return Optional.of(new CronTimes.Daily(time, zone));
+        }
+        return cron.isEmpty() ? Optional.empty() : Optional.of(CronTimes.parse(cron, zone));
     }
 }

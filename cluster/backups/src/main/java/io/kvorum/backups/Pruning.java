@@ -70,7 +70,12 @@ record Pruning(BackupContext context, BackupCatalogue catalogue, Consumer<String
             catalogue.saveChanged(backup, backup.without(claim));
             originals.put(backup, new Grounds.Command("k3s backup erase --backups --claim " + claim));
         }
-        List<String> problems = delete(originals, history, true);
+        List<String> problems = new ArrayList<>(delete(originals, history, true));
+        for (String server :
+                catalogue.target().absentOf(context.server().serverNames().get())) {
+            problems.add("server %s does not respond, and may still have the data; run the command again later"
+                    .formatted(server));
+        }
         for (BackupManifest backup : originals.keySet()) {
             if (marks.containsKey(backup)) {
                 catalogue.hide(

@@ -52,7 +52,7 @@ record SecondCopies(List<Target> targets, Map<String, String> hosts, Set<String>
                 "Add or start another server, or set backup-target to another disk or a bucket; see docs/operating/backups.md."),
         PENDING(
                 "These volumes wait for their first copy on another device: %s.",
-                "It starts within minutes; `k3s backup save` starts it at once."),
+                "It starts within minutes, or when all nodes are upgraded; `k3s backup save` starts it at once."),
         OFF(
                 "Volumes without a backup lose their data if their disk fails: %s.",
                 "Remove backup-disable-default and backup-disable-schedule, or run `k3s backup save`. If a claim needs no backup, annotate it with kvorum.io/backup=false.");

@@ -13,32 +13,42 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class TargetResults {
     private final BackupSettings settings;
+    private final String name;
     private final Consumer<String> progress;
     private final List<ObjectNode> backups = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
 
-    TargetResults(BackupSettings settings, Consumer<String> progress) {
+    private boolean hasConfigured;
+
+    /** @param name of the backup that the command has asked for; empty if there is none */
+    TargetResults(BackupSettings settings, String name, Consumer<String> progress) {
+        this.name = name;
         this.settings = settings;
         this.progress = progress;
     }
 
     /** The default target must come last. */
     void add(BackupTarget target, BackupOperations.Outcome outcome) {
-        if (settings.isDefault(target) && !backups.isEmpty() && problems.isEmpty()) {
+        if (settings.isDefault(target)
+                && hasConfigured
+                && problems.isEmpty()
+                && (name.isEmpty() || !backups.isEmpty())) {
             if (!outcome.backups().isEmpty()) {
                 progress.accept("note: the default target is not shown; select it with --backup-target " + target);
-                outcome.problems().forEach(problem -> progress.accept("warning: %s: %s".formatted(target, problem)));
             }
+            outcome.problems().stream()
+                    .filter(problem -> !problem.equals(BackupOperations.NO_BACKUP))
+                    .forEach(problem -> progress.accept("warning: %s: %s".formatted(target, problem)));
             return;
         }
+        hasConfigured = true;
         outcome.backups()
                 .forEach(backup -> backups.add(
                         backup.describe(target).put("hidden", outcome.hidden().contains(backup))));
         outcome.problems().forEach(problem -> problems.add(target + ": " + problem));
     }
 
-    /** @param name of the backup that the command has asked for; empty if there is none */
-    ObjectNode toJson(String name) {
+    ObjectNode toJson() {
         return BackupEndpoint.result(
                 "backups",
                 backups,

@@ -172,9 +172,13 @@ final class VolumeTransfers {
             if (context.site().isReady(node)) {
                 saveFrom(node, own);
             } else {
-                own.forEach(entry -> enter(entry.failed("node %s is not Ready".formatted(node))));
+                own.forEach(entry -> enter(entry.failed(notReady(node))));
             }
         });
+    }
+
+    static String notReady(String node) {
+        return "node %s is not Ready".formatted(node);
     }
 
     private void saveFrom(String node, List<SavedVolume> entries) throws InterruptedException {

@@ -4,6 +4,8 @@ import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.kvorum.client.Json;
 import io.kvorum.client.objects.TrustedPlacement;
 import io.kvorum.client.volume.VolumeMatch;
+import io.kvorum.model.release.ReleaseWindow;
+import io.kvorum.model.release.RemoveAfter;
 import io.kvorum.replication.Copy;
 import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.status.workload.ObjectSource;
@@ -42,6 +44,7 @@ public final class SiteInventory {
     private final Callable<List<Claim>> claims;
     private final Callable<List<List<String>>> hostPaths;
     private final Callable<List<SiteNode>> nodes;
+    private final Callable<List<Boolean>> outdatedNodes;
     private final Callable<List<StorageClass>> classes;
 
     public SiteInventory(ObjectSource objects) {
@@ -49,6 +52,7 @@ public final class SiteInventory {
         this.claims = objects.summaries("", "persistentvolumeclaims", "", SiteInventory::claim);
         this.hostPaths = objects.summaries("", "pods", "", HostPaths::of);
         this.nodes = objects.summaries("", "nodes", "", SiteInventory::readNode);
+        this.outdatedNodes = objects.summaries("", "nodes", "", SiteInventory::isReadyAndOutdated);
         this.classes = objects.summaries(
                 "storage.k8s.io", "storageclasses", "", object -> Json.read(object.toString(), StorageClass.class));
     }
@@ -96,6 +100,18 @@ public final class SiteInventory {
 
     public List<SiteNode> nodes() throws IOException {
         return list(nodes);
+    }
+
+    /** Returns true if a Ready node runs release 1.1, which freezes pods at any time and gives backups no share of its disk. */
+    @RemoveAfter("1.2")
+    public boolean hasOutdatedNode() throws IOException {
+        return list(outdatedNodes).contains(true);
+    }
+
+    private static boolean isReadyAndOutdated(JsonNode node) {
+        return readNode(node).isReady()
+                && ReleaseWindow.CURRENT.isNewerThan(
+                        node.at("/status/nodeInfo/kubeletVersion").asString(""));
     }
 
     public Optional<SiteNode> node(String name) throws IOException {

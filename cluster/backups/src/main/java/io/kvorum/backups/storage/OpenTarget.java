@@ -20,6 +20,14 @@ public record OpenTarget(BackupTarget target, List<Location> locations, Path pro
         return new Restic(programs, scratch, location.repository(repository), password);
     }
 
+    /** Returns those of the servers that store a part of this target, but have not responded. */
+    public List<String> absentOf(List<String> servers) {
+        return servers.stream()
+                .filter(server -> target.isPeers()
+                        && locations.stream().noneMatch(each -> each.server().equals(server)))
+                .toList();
+    }
+
     /** Returns the locations that get the cluster's data: all peers, or else the first writable one. */
     public List<Location> writable() {
         List<Location> writable =

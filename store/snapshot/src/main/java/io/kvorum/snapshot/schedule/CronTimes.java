@@ -5,11 +5,15 @@ import io.kvorum.model.GoDuration;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The times of a cron schedule: five fields, a shorthand such as {@code @daily}, or an interval such as {@code @every 30m}. A prefix
@@ -86,6 +90,26 @@ public sealed interface CronTimes {
         @Override
         public Optional<Instant> next(Instant now) {
             return expression.next(now, zone);
+        }
+    }
+
+    /** One time each day. Unlike {@link Fields}, it fires exactly once on a day on which daylight saving time skips or repeats that time. */
+    record Daily(LocalTime time, ZoneId zone) implements CronTimes {
+        @Override
+        public Optional<Instant> last(Instant now) {
+            return around(now).filter(each -> !each.isAfter(now)).max(Comparator.naturalOrder());
+        }
+
+        @Override
+        public Optional<Instant> next(Instant now) {
+            return around(now).filter(each -> each.isAfter(now)).findFirst();
+        }
+
+        private Stream<Instant> around(Instant now) {
+            LocalDate today = LocalDate.ofInstant(now, zone);
+            return today.minusDays(2)
+                    .datesUntil(today.plusDays(2))
+                    .map(day -> day.atTime(time).atZone(zone).toInstant());
         }
     }
 

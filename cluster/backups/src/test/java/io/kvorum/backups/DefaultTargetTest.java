@@ -1,0 +1,151 @@
+package io.kvorum.backups;
+
+import static io.kvorum.backups.Samples.NOW;
+import static io.kvorum.backups.storage.BackupTarget.PEERS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kvorum.backups.node.SiteInventory;
+import io.kvorum.backups.repository.BackupRetention;
+import io.kvorum.backups.repository.RepositorySetup;
+import io.kvorum.backups.state.TargetState;
+import io.kvorum.backups.storage.BackupTarget;
+import io.kvorum.backups.storage.BandwidthLimit;
+import io.kvorum.backups.storage.DiskShare;
+import io.kvorum.backups.storage.OpenTarget;
+import io.kvorum.backups.storage.Targets;
+import io.kvorum.inmemory.InMemoryStore;
+import io.kvorum.model.release.ReleaseWindow;
+import io.kvorum.status.workload.ObjectSource;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+class DefaultTargetTest implements ObjectSource {
+    private static final String CURRENT = "v1.36.0+kvorum" + ReleaseWindow.CURRENT.firstBuild();
+    private static final String VOLUME = """
+            {"metadata": {"name": "a", "annotations": {"pv.kubernetes.io/provisioned-by": "rancher.io/local-path"}},
+             "spec": {"local": {"path": "/storage/a"}}}""";
+
+    private final InMemoryStore store = new InMemoryStore(1 << 20, InstantSource.system());
+    private final Map<String, List<String>> objects = new HashMap<>();
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @Test
+    void itBeginsOnlyWhenNoReadyNodeRunsThePreviousRelease(@TempDir Path directory) throws IOException {
+        BackupContext context = context(directory);
+        objects.put("persistentvolumes", List.of(VOLUME));
+
+        objects.put("nodes", List.of(node(CURRENT, "True"), node(ReleaseWindow.PREVIOUS_VERSION, "True")));
+        assertThat(context.targetsInUse()).isEmpty();
+
+        objects.put("nodes", List.of(node(CURRENT, "True"), node(ReleaseWindow.PREVIOUS_VERSION, "Unknown")));
+        assertThat(context.targetsInUse()).containsExactly(PEERS);
+
+        context.state(PEERS).update(state -> state.saved(NOW, Map.of("a", new TargetState.Copy(NOW, "frozen"))));
+        objects.put("nodes", List.of(node(ReleaseWindow.PREVIOUS_VERSION, "True")));
+        assertThat(context.isAtRest(PEERS)).isFalse();
+    }
+
+    @Test
+    void itHasMetricsOnlyWithVolumes(@TempDir Path directory) {
+        var registry = new PrometheusRegistry();
+        new BackupHealth(context(directory)).register(registry);
+        String name = "kvorum_backup_last_success_timestamp_seconds";
+
+        assertThat(registry.scrape(name::equals).get(0).getDataPoints()).isEmpty();
+        objects.put("persistentvolumes", List.of(VOLUME));
+        assertThat(registry.scrape(name::equals).get(0).getDataPoints()).hasSize(1);
+    }
+
+    @Test
+    void aVerificationBeforeItsFirstBackupIsNoFailedRestoreTest(@TempDir Path directory) throws InterruptedException {
+        BackupContext context = context(directory);
+
+        assertThat(new BackupOperations(context, PEERS, _ -> {}).verify("").problems())
+                .isNotEmpty();
+        assertThat(context.state(PEERS).read()).isEqualTo(TargetState.INITIAL);
+    }
+
+    @Test
+    void itNamesTheServersThatAnErasureCannotReach(@TempDir Path directory) throws IOException {
+        try (OpenTarget open = context(directory).targets().open(PEERS)) {
+            assertThat(open.absentOf(List.of("h1", "h2"))).containsExactly("h2");
+        }
+        var bucket = new OpenTarget(new BackupTarget("s3"), List.of(), directory, directory, () -> {});
+        assertThat(bucket.absentOf(List.of("h1", "h2"))).isEmpty();
+    }
+
+    @Override
+    public <T> Callable<List<T>> summaries(
+            String group, String resource, String namespace, Function<JsonNode, T> summarizer) {
+        return () -> objects.getOrDefault(resource, List.of()).stream()
+                .map(text -> summarizer.apply(JsonMapper.shared().readTree(text)))
+                .toList();
+    }
+
+    private static String node(String version, String ready) {
+        return """
+                {"metadata": {"name": "node"},
+                 "status": {"nodeInfo": {"kubeletVersion": "%s"}, "conditions": [{"type": "Ready", "status": "%s"}]}}""".formatted(version, ready);
+    }
+
+    /** Returns a server without an API, nodes to run jobs on, or other servers. */
+    private BackupContext context(Path directory) {
+        var settings = new BackupSettings(
+                List.of(PEERS),
+                true,
+                BackupSettings.SPREAD,
+                BackupRetention.DEFAULT,
+                0,
+                Duration.ZERO,
+                directory,
+                false,
+                false);
+        var server = new BackupServer(
+                "h1",
+                List.of(),
+                directory,
+                null,
+                store,
+                null,
+                () -> "token",
+                null,
+                this,
+                null,
+                List::of,
+                List::of,
+                null,
+                "ca",
+                name -> name,
+                null,
+                () -> false,
+                InstantSource.fixed(NOW));
+        var host = new Targets.Host(
+                "h1", directory, directory, directory.resolve("tmp"), false, DiskShare.Rules.CONFIGURED);
+        var targets = new Targets(host, settings.targets(), new BandwidthLimit(0), null, _ -> List.of());
+        return new BackupContext(
+                settings,
+                server,
+                targets,
+                new SiteInventory(this),
+                null,
+                new RepositorySetup(System::nanoTime),
+                new HashMap<>());
+    }
+}
