@@ -26,6 +26,7 @@ final class HourCounter {
     private record Sighting(int stored, int counted, long sinceNanos) {}
 
     private final ReplacedData store;
+    private final UpkeepFailures failures = new UpkeepFailures();
     private Map<Path, Sighting> sightings = Map.of();
     private Map<Path, Long> straySinceNanos = Map.of();
 
@@ -56,18 +57,17 @@ final class HourCounter {
 
     /** Completes interrupted erasures, and deletes abandoned copies and holds, and empty directories. */
     void sweep(long nowNanos) throws IOException {
-        store.completeErasures();
         Map<Path, Long> next = new HashMap<>();
         for (Path directory : store.directories()) {
             for (Path stray : EntryFiles.strays(directory)) {
                 long since = straySinceNanos.getOrDefault(stray, nowNanos);
-                if (nowNanos - since >= STRAY_NANOS) {
-                    Directories.delete(stray);
-                } else {
+                boolean isDue = nowNanos - since >= STRAY_NANOS
+                        || String.valueOf(stray.getFileName()).startsWith(ReplacedData.ERASING);
+                if (!isDue || !failures.attempt(stray, () -> Directories.delete(stray))) {
                     next.put(stray, since);
                 }
             }
-            store.removeIfEmpty(directory);
+            failures.attempt(directory, () -> store.removeIfEmpty(directory));
         }
         straySinceNanos = next;
     }

@@ -8,10 +8,12 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -30,10 +32,14 @@ final class KeptDataMaintenance {
     private final Function<Path, Optional<FileSystemUsage>> disks;
     private final Function<FileSystemUsage, DiskAmount> thresholds;
     private final HourCounter counter;
+    private final UpkeepFailures failures = new UpkeepFailures();
     private final Map<Long, SpaceReclaimer> reclaimers = new HashMap<>();
 
     /** The oldest first. It also holds the measurements that a full disk could not store. */
     private final Map<Path, KeptEntry> entries = new LinkedHashMap<>();
+
+    /** The entries whose erasure has failed since the last listing. They do not count as free space, and others give way instead. */
+    private final Set<Path> stuck = new HashSet<>();
 
     private Map<Path, FileTime> listed = Map.of();
     private Map<Long, List<Path>> erasable = Map.of();
@@ -70,7 +76,7 @@ final class KeptDataMaintenance {
             }
             return isMeasured ? pause : Duration.ZERO;
         } catch (IOException e) {
-            // Data that cannot be erased must not delay evictions.
+            // Data that cannot be read must not delay evictions.
             snapshot = new Snapshot(snapshot.entries(), Map.of(), nowNanos);
             listed = Map.of();
             throw e;
@@ -90,6 +96,7 @@ final class KeptDataMaintenance {
         listedNanos = nowNanos;
         Map<Path, KeptEntry> known = Map.copyOf(entries);
         entries.clear();
+        stuck.clear();
         for (KeptEntry entry : store.list()) {
             KeptEntry before = known.getOrDefault(entry.path(), entry);
             entries.put(entry.path(), entry.isMeasured() ? entry : entry.withUsage(before.bytes(), before.inodes()));
@@ -134,6 +141,7 @@ final class KeptDataMaintenance {
 
     private List<KeptEntry> known(List<Path> paths) {
         return paths.stream()
+                .filter(path -> !stuck.contains(path))
                 .flatMap(path -> Optional.ofNullable(entries.get(path)).stream())
                 .toList();
     }
@@ -160,10 +168,13 @@ final class KeptDataMaintenance {
         snapshot = new Snapshot(List.copyOf(entries.values()), amounts, nowNanos);
     }
 
-    private void erase(List<KeptEntry> selected, Grounds grounds) throws IOException {
+    private void erase(List<KeptEntry> selected, Grounds grounds) {
         for (KeptEntry entry : selected) {
-            store.erase(entry, grounds);
-            entries.remove(entry.path());
+            if (failures.attempt(entry.path(), () -> store.erase(entry, grounds))) {
+                entries.remove(entry.path());
+            } else {
+                stuck.add(entry.path());
+            }
         }
     }
 }

@@ -174,4 +174,18 @@ class KeptDataMaintenanceTest {
         store.makeRoom(data, free + (1L << 39), 0);
         assertThat(store.list()).isEmpty();
     }
+
+    @Test
+    void anErasureThatFailsDoesNotKeepOtherDataFromGivingWay() throws IOException {
+        Path directory = keep("a/data", 100, 1).directory();
+        // The deletion of a deep tree was interrupted. Its next attempt fails, because the name for the lower levels is taken.
+        Files.createDirectories(directory.resolve(ReplacedData.ERASING + "1" + "/d".repeat(101)));
+        Files.createDirectories(directory.resolve(ReplacedData.ERASING + "1.deep-0/d"));
+
+        assertThat(withFreeBytes(55)).isEmpty();
+        assertThat(directory.resolve(ReplacedData.ERASING + "1")).exists();
+
+        withFreeBytes(500);
+        assertThat(directory).doesNotExist();
+    }
 }
