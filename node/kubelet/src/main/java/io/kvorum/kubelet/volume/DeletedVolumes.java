@@ -66,35 +66,48 @@ public record DeletedVolumes(ReplacedData store) {
         }
     }
 
-    /** Keeps the data, but leaves the directory to a teardown script, which may archive or inspect it. */
+    /** Keeps the data, but leaves the directory to a teardown script, which may archive or inspect it. Only a lack of space excuses it. */
     public void keepCopy(LocalPathDirectory directory, Origin origin, String id) throws IOException {
         if (!hasData(directory)
                 || store.find(rootOnSameDisk(directory), origin, id).isPresent()) {
             return;
         }
         Path root = rootOnSameDisk(directory);
-        Path copy = store.temporary(root);
         // Hard links need no space. They fail if a setup script has made the volume a file system or subvolume.
-        if (copy(directory.path(), copy, "-al")
-                || (hasRoom(directory.path(), root) && copy(directory.path(), copy, "-a"))) {
-            run("sync", "-f", root.toString());
-            store.keep(copy, root, origin, id);
-        } else {
-            store.reportUnkept(origin);
+        if (tryKeepCopy(directory.path(), root, "-al", origin, id)) {
+            return;
         }
+        if (!hasRoom(directory.path(), root)) {
+            store.reportUnkept(origin);
+        } else if (!tryKeepCopy(directory.path(), root, "-a", origin, id)) {
+            throw new IOException(
+                    "failed to copy %s before its teardown script; to delete it without a copy, run k3s backup erase --claim %s"
+                            .formatted(directory.path(), origin.subject()));
+        }
+    }
+
+    private boolean tryKeepCopy(Path data, Path root, String options, Origin origin, String id) throws IOException {
+        Path copy;
+        try {
+            copy = store.temporary(root);
+        } catch (FileSystemException e) {
+            if (DiskSpace.isShortage(e)) {
+                return false;
+            }
+            throw e;
+        }
+        if (!run("cp", options, "--", data.toString(), copy.toString())) {
+            Directories.delete(copy);
+            return false;
+        }
+        run("sync", "-f", root.toString());
+        store.keep(copy, root, origin, id);
+        return true;
     }
 
     private static boolean hasRoom(Path data, Path root) throws IOException {
         return root.toFile().getUsableSpace() - EntryUsage.bytes(data)
                 > 2 * LocalPathDirectories.requiredFreeBytes(root);
-    }
-
-    private static boolean copy(Path data, Path copy, String options) throws IOException {
-        boolean isCopied = run("cp", options, "--", data.toString(), copy.toString());
-        if (!isCopied) {
-            Directories.delete(copy);
-        }
-        return isCopied;
     }
 
     private static boolean run(String... words) throws IOException {

@@ -1,6 +1,8 @@
 package io.kvorum.kubelet.volume;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.kvorum.files.Directories;
 import io.kvorum.nodestate.replaced.Origin;
@@ -68,5 +70,22 @@ class DeletedVolumesTest {
         assertThat(DeletedVolumes.originOf(directory)).isEqualTo(ORIGIN);
         assertThat(DeletedVolumes.originOf(LocalPathDirectory.of("/storage", "pvc-12-ab_shop_data")))
                 .isEqualTo(ORIGIN);
+    }
+
+    @Test
+    void aFailedCopyStopsTheTeardownScript() throws IOException {
+        assumeTrue(data.toFile().getUsableSpace() > 3 * LocalPathDirectories.requiredFreeBytes(data));
+        // cp fails on a path that is longer than Linux allows.
+        String levels = ("d".repeat(200) + "/").repeat(15);
+        Files.createDirectories(data.resolve("lower/" + levels));
+        Files.move(data.resolve("lower"), Files.createDirectories(directory.path().resolve(levels)).resolve("lower"));
+
+        try {
+            assertThatIOException()
+                    .isThrownBy(() -> volumes.keepCopy(directory, ORIGIN, "1"))
+                    .withMessageContaining("k3s backup erase --claim shop/data");
+        } finally {
+            Directories.delete(directory.path());
+        }
     }
 }
