@@ -82,10 +82,12 @@ remove() (
 )
 
 # Succeeds if a volume has not changed since its backup began. The file in .kvorum is written at that moment, by this host's clock.
+# A host may boot with a clock that is behind, which hides its writes, so a backup from before the boot does not count.
 is_saved() {
   printf '%s\n' "$copies" | while read -r name position path; do
     began=${1%/*}/.kvorum/$name
     if [ "$path" != "$1" ] || [ "$(cat "$began" 2>/dev/null)" != "$position" ] || is_mounted "$1" /; then continue; fi
+    [ "$(sed -n 's/^btime //p' /proc/stat)" -le "$(stat -c %Y "$began")" ] || continue
     [ "$(stat -c %Y "$began")" -le "$(date +%s)" ] && changed=$(find "$1" -cnewer "$began" -print -quit) && [ -z "$changed" ] && echo saved
   done | grep -q saved
 }
