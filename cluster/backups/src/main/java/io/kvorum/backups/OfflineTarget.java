@@ -10,6 +10,7 @@ import io.kvorum.backups.restore.SitePlan;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.backups.storage.BandwidthLimit;
 import io.kvorum.backups.storage.Targets;
+import io.kvorum.files.Directories;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.restic.BackupFailed;
 import io.kvorum.snapshots.S3Options;
@@ -83,6 +84,21 @@ public final class OfflineTarget implements AutoCloseable {
                                 .map("no backup has data of %s, so its pods wait for its node"::formatted)
                                 .toList())
                 .put("backup", plan.backup().name());
+    }
+
+    /** Lends the snapshot of the cluster's newest backup to the reader, if the plan restores an earlier one. Call it before a download. */
+    public void readNewerSnapshot(SitePlan plan, Consumer<Path> reader) throws IOException, InterruptedException {
+        BackupManifest newest = catalogue.backupsOf(plan.backup().cluster()).stream()
+                .filter(BackupManifest::datastore)
+                .findFirst()
+                .orElse(plan.backup());
+        if (newest.sequence() > plan.backup().sequence()) {
+            try {
+                reader.accept(catalogue.extract(newest).resolve(ClusterRepository.SNAPSHOT));
+            } finally {
+                Directories.delete(catalogue.target().scratch().resolve(ClusterRepository.CONTENT));
+            }
+        }
     }
 
     /** The files from which a cluster is reset. The snapshot exists until the target is closed. */

@@ -25,8 +25,13 @@ import org.slf4j.LoggerFactory;
  * Completes the host's {@link RevocationRecord} before a restore, from the datastore that it replaces and from the newest snapshots. The
  * record may lack revocations, for example if the disk was full. Used under the data directory's lock.
  */
-record ReplacedRevocations(DatastoreSettings config, InstantSource clock) {
+public record ReplacedRevocations(DatastoreSettings config, InstantSource clock) {
     private static final Logger LOG = LoggerFactory.getLogger(ReplacedRevocations.class);
+
+    /** Adds the revocations of a snapshot that is newer than the one to restore. */
+    public static void keepFrom(Path snapshot, Path serverDirectory) {
+        new RevocationRecord(serverDirectory).merge(inSnapshot(snapshot));
+    }
 
     void keep(Path snapshotDirectory) {
         var record = new RevocationRecord(config.serverDirectory());

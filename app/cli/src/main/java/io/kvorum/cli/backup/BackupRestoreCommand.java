@@ -170,6 +170,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
             restore.checkHost(resets);
             if (!isDrill) {
                 SiteRestore.requireStopped(plan.backup());
+                restore.keepRevocations(target, plan, output::progress);
             }
             plan.requests().forEach(request -> output.progress(request.planLine()));
             restore.run(

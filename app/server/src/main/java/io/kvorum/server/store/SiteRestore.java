@@ -2,9 +2,12 @@ package io.kvorum.server.store;
 
 import io.kvorum.backups.OfflineTarget;
 import io.kvorum.backups.repository.BackupManifest;
+import io.kvorum.backups.restore.SitePlan;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.controlplane.DataDirectoryLock;
+import io.kvorum.datastore.ReplacedRevocations;
 import io.kvorum.files.AtomicFile;
+import io.kvorum.files.Directories;
 import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.membership.TrustedCluster;
 import io.kvorum.model.OperatorError;
@@ -76,6 +79,21 @@ public record SiteRestore(Path configFile, Path dataDirectory, Map<String, Strin
             return ServerToken.hash(TrustedCluster.unverifiedCa(URI.create(url)));
         } catch (ServerRequestFailed | RuntimeException _) { // Any program may have that address now.
             return "";
+        }
+    }
+
+    /** Keeps the restore of an earlier backup from undoing the revocations in the newest one. */
+    public void keepRevocations(OfflineTarget target, SitePlan plan, Consumer<String> notes)
+            throws IOException, InterruptedException {
+        try (var _ = DataDirectoryLock.take(dataDirectory)) {
+            Path serverDirectory = NodeFile.SERVER.in(dataDirectory);
+            Directories.createPrivate(serverDirectory);
+            try {
+                target.readNewerSnapshot(plan, snapshot -> ReplacedRevocations.keepFrom(snapshot, serverDirectory));
+            } catch (IOException | RuntimeException e) { // Its damage may be the reason to restore an earlier one.
+                notes.accept("note: failed to read the node revocations in the newest backup; repeat those made since %s: %s"
+                        .formatted(plan.backup().time(), e.getMessage()));
+            }
         }
     }
 
