@@ -64,8 +64,13 @@ record BackupOutput(OutputFormat format, PrintWriter out, PrintWriter err) {
                                         text(entry, "kind"),
                                         text(entry, "node"),
                                         text(entry, "time"),
-                                        text(entry, "hoursLeft") + " h",
+                                        entry.has("hoursLeft") ? text(entry, "hoursLeft") + " h" : "-",
                                         size(entry.path("bytes").asLong()))));
+                result.path("deleted")
+                        .valueStream()
+                        .filter(entry -> !entry.has("hoursLeft"))
+                        .forEach(entry -> out.printf(
+                                "%s on %s stays until you delete it.%n", text(entry, "path"), text(entry, "node")));
                 conclusion.lines().forEach(out::println);
             }
             result.path("notes").forEach(note -> out.println(note.asString()));

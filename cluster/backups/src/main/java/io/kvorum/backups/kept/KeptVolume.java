@@ -6,6 +6,7 @@ import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.model.Sha256;
 import io.kvorum.nodestate.replaced.KeptItem;
 import io.kvorum.nodestate.replaced.Origin;
+import io.kvorum.nodestate.replaced.PreviousDatastores;
 import io.kvorum.nodestate.replaced.ReplacedData;
 import io.kvorum.replication.ReplicatedVolume;
 import io.kvorum.replication.VolumePaths;
@@ -163,9 +164,9 @@ public record KeptVolume(String id, String node, boolean isTrusted, KeptItem ite
                 .formatted(id, kind(), node, item.bytes() >> 10, item.time().truncatedTo(ChronoUnit.SECONDS));
     }
 
-    /** Returns a row of {@code k3s backup list --deleted}. */
+    /** Returns a row of {@code k3s backup list --deleted}. It has no {@code hoursLeft} if the data does not expire. */
     public ObjectNode describe() {
-        return JsonMapper.shared()
+        ObjectNode row = JsonMapper.shared()
                 .createObjectNode()
                 .put("name", id)
                 .put("claim", BackupFailed.oneLine(item.origin().subject()))
@@ -173,7 +174,9 @@ public record KeptVolume(String id, String node, boolean isTrusted, KeptItem ite
                 .put("node", node)
                 .put("path", BackupFailed.oneLine(item.path()))
                 .put("time", item.time().truncatedTo(ChronoUnit.SECONDS).toString())
-                .put("hoursLeft", Math.max(0, ReplacedData.HOURS - item.hours()))
                 .put("bytes", item.bytes());
+        return item.origin().detail(PreviousDatastores.PERMANENT).equals("true")
+                ? row
+                : row.put("hoursLeft", Math.max(0, ReplacedData.HOURS - item.hours()));
     }
 }

@@ -13,6 +13,7 @@ import io.kvorum.nodestate.replaced.Grounds;
 import io.kvorum.nodestate.replaced.KeptEntry;
 import io.kvorum.nodestate.replaced.KeptItem;
 import io.kvorum.nodestate.replaced.Origin;
+import io.kvorum.nodestate.replaced.PreviousDatastores;
 import io.kvorum.nodestate.replaced.ReplacedData;
 import io.kvorum.nodestate.replaced.ReplacedDataUpkeep;
 import java.io.IOException;
@@ -113,7 +114,7 @@ final class LocalVolumesEndpoint {
             reject(exchange, "use GET to list kept data, or for one claim POST to hold it, or DELETE to erase it");
             return;
         }
-        List<KeptEntry> found = new CopyOnWriteArrayList<>();
+        List<KeptItem> found = new CopyOnWriteArrayList<>();
         files.run(UUID.randomUUID().toString(), () -> {
             roots.configured().stream()
                     .filter(root -> !isDrill || !DataMount.OF_HOST.reachesNetwork(root))
@@ -132,11 +133,14 @@ final class LocalVolumesEndpoint {
             if (method.equals("DELETE")) {
                 store.completeErasures();
             }
-            found.addAll(entries);
+            found.addAll(entries.stream().map(KeptItem::of).toList());
+            if (claim.isEmpty()) {
+                found.addAll(PreviousDatastores.list(store.dataDirectory()));
+            }
             return true;
         });
         upkeep.wake();
-        ServerJson.respond(exchange, 200, found.stream().map(KeptItem::of).toList());
+        ServerJson.respond(exchange, 200, List.copyOf(found));
     }
 
     private static void reject(Exchange exchange, String usage) throws IOException {
