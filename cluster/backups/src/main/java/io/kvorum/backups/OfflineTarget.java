@@ -93,11 +93,7 @@ public final class OfflineTarget implements AutoCloseable {
                 .findFirst()
                 .orElse(plan.backup());
         if (newest.sequence() > plan.backup().sequence()) {
-            try {
-                reader.accept(catalogue.extract(newest).resolve(ClusterRepository.SNAPSHOT));
-            } finally {
-                Directories.delete(catalogue.target().scratch().resolve(ClusterRepository.CONTENT));
-            }
+            reader.accept(catalogue.extract(newest).resolve(ClusterRepository.SNAPSHOT));
         }
     }
 
@@ -106,6 +102,7 @@ public final class OfflineTarget implements AutoCloseable {
 
     /** @param isTokenSupplied false if the token is that of this host */
     public Download download(SitePlan plan, boolean isTokenSupplied) throws IOException, InterruptedException {
+        Directories.delete(catalogue.target().scratch().resolve(ClusterRepository.CONTENT));
         Path directory = catalogue.extract(plan.backup());
         BundleContent content = BundleContent.parse(Files.readAllBytes(directory.resolve(ClusterRepository.BUNDLE)));
         Path snapshot = directory.resolve("restore.db");

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplacedRevocationsTest {
     @Test
     void theRevocationsOfANewerSnapshotApplyToAnEarlierOne(@TempDir Path server) {
-        KeyValue cluster = item("/registry/namespaces/kube-system", "{\"uid\":\"00000000-0000-0000-0000-000000000001\"}", 2);
+        KeyValue cluster =
+                item("/registry/namespaces/kube-system", "{\"uid\":\"00000000-0000-0000-0000-000000000001\"}", 2);
         Path newer = server.resolve("newer");
         SnapshotWriter.write(newer, (bucket, visitor) -> {
             if (bucket == EtcdBucket.KEY) {

@@ -91,8 +91,9 @@ public record SiteRestore(Path configFile, Path dataDirectory, Map<String, Strin
             try {
                 target.readNewerSnapshot(plan, snapshot -> ReplacedRevocations.keepFrom(snapshot, serverDirectory));
             } catch (IOException | RuntimeException e) { // Its damage may be the reason to restore an earlier one.
-                notes.accept("note: failed to read the node revocations in the newest backup; repeat those made since %s: %s"
-                        .formatted(plan.backup().time(), e.getMessage()));
+                notes.accept(
+                        "note: failed to read the node revocations in the newest backup; repeat those made since %s: %s"
+                                .formatted(plan.backup().time(), e.getMessage()));
             }
         }
     }

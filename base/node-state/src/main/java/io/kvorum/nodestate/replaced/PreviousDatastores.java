@@ -36,7 +36,8 @@ public final class PreviousDatastores {
                 items.add(new KeptItem(
                         path.toString(),
                         new Origin(kind, name, Map.of(PERMANENT, "true")),
-                        Files.getLastModifiedTime(path, LinkOption.NOFOLLOW_LINKS).toInstant(),
+                        Files.getLastModifiedTime(path, LinkOption.NOFOLLOW_LINKS)
+                                .toInstant(),
                         0,
                         EntryUsage.bytes(path)));
             }

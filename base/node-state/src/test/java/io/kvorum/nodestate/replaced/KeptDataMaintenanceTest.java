@@ -178,7 +178,8 @@ class KeptDataMaintenanceTest {
     @Test
     void anErasureThatFailsDoesNotKeepOtherDataFromGivingWay() throws IOException {
         Path directory = keep("a/data", 100, 1).directory();
-        // The deletion of a deep tree was interrupted. Its next attempt fails, because the name for the lower levels is taken.
+        // The deletion of a deep tree was interrupted. Its next attempt fails, because the name for the lower levels is
+        // taken.
         Files.createDirectories(directory.resolve(ReplacedData.ERASING + "1" + "/d".repeat(101)));
         Files.createDirectories(directory.resolve(ReplacedData.ERASING + "1.deep-0/d"));
 

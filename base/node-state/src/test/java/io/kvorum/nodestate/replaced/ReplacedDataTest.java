@@ -156,11 +156,17 @@ class ReplacedDataTest {
     void previousDatastoresAreListedButNeverExpire() throws IOException {
         Path server = NodeFile.SERVER.in(store.dataDirectory());
         List<String> previous = List.of(
-                "db/etcd-old-1", "db/etcd/etcd-old-2", "db/state.db.migrated", "db/state.db.old-3", "db/state.db.migrated.old-4", "tls-5");
+                "db/etcd-old-1",
+                "db/etcd/etcd-old-2",
+                "db/state.db.migrated",
+                "db/state.db.old-3",
+                "db/state.db.migrated.old-4",
+                "tls-5");
         for (String name : previous) {
             Files.createDirectories(server.resolve(name));
         }
-        for (String name : List.of("db/etcd/member", "db/state.db", "db/state.db-wal", "db/state.db.migrated-wal", "tls")) {
+        for (String name :
+                List.of("db/etcd/member", "db/state.db", "db/state.db-wal", "db/state.db.migrated-wal", "tls")) {
             Files.createDirectories(server.resolve(name));
         }
 

@@ -78,7 +78,9 @@ class DeletedVolumesTest {
         // cp fails on a path that is longer than Linux allows.
         String levels = ("d".repeat(200) + "/").repeat(15);
         Files.createDirectories(data.resolve("lower/" + levels));
-        Files.move(data.resolve("lower"), Files.createDirectories(directory.path().resolve(levels)).resolve("lower"));
+        Files.move(
+                data.resolve("lower"),
+                Files.createDirectories(directory.path().resolve(levels)).resolve("lower"));
 
         try {
             assertThatIOException()
