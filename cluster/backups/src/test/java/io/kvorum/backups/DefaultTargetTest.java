@@ -102,7 +102,8 @@ class DefaultTargetTest implements ObjectSource {
     private static String node(String version, String ready) {
         return """
                 {"metadata": {"name": "node"},
-                 "status": {"nodeInfo": {"kubeletVersion": "%s"}, "conditions": [{"type": "Ready", "status": "%s"}]}}""".formatted(version, ready);
+                 "status": {"nodeInfo": {"kubeletVersion": "%s"},
+                            "conditions": [{"type": "Ready", "status": "%s"}]}}""".formatted(version, ready);
     }
 
     /** Returns a server without an API, nodes to run jobs on, or other servers. */

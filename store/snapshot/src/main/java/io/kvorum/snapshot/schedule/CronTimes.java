@@ -93,7 +93,7 @@ public sealed interface CronTimes {
         }
     }
 
-    /** One time each day. Unlike {@link Fields}, it fires exactly once on a day on which daylight saving time skips or repeats that time. */
+    /** One time each day. Unlike {@link Fields}, it also fires exactly once if daylight saving time skips or repeats that time. */
     record Daily(LocalTime time, ZoneId zone) implements CronTimes {
         @Override
         public Optional<Instant> last(Instant now) {
