@@ -34,7 +34,7 @@ final class BackupRound {
     /** Waits for a target that is still being opened. A farther one then takes its place. */
     private static final Duration OPENING_LIMIT = Duration.ofMinutes(2);
 
-    /** The first makes room, and the second is for volumes that have moved to another server. */
+    /** The first uses the freed space, and the second is for volumes that have moved to another server. */
     private static final int MAX_REPETITIONS = 2;
 
     private final BackupContext context;
@@ -100,7 +100,7 @@ final class BackupRound {
         try {
             return new PeerSpace(context, progress).after(shortages, outcome.backups());
         } catch (IOException | EnvironmentFailed e) {
-            outcome.problems().add("failed to make room: " + BackupFailed.describe(e));
+            outcome.problems().add("failed to free space: " + BackupFailed.describe(e));
             return Optional.empty();
         }
     }

@@ -2,12 +2,12 @@ package io.kvorum.backups;
 
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupManifest;
+import io.kvorum.backups.repository.Misfit;
 import io.kvorum.backups.repository.SavedVolume;
 import io.kvorum.backups.repository.Shortages;
 import io.kvorum.backups.repository.Shortages.Shortage;
 import io.kvorum.backups.repository.SpaceRecovery;
 import io.kvorum.backups.state.Placements;
-import io.kvorum.backups.state.Placements.Misfit;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.backups.storage.DiskShare;
 import io.kvorum.backups.storage.Location;

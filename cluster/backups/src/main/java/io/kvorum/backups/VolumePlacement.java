@@ -4,6 +4,7 @@ import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupManifest;
+import io.kvorum.backups.repository.Misfit;
 import io.kvorum.backups.repository.SavedVolume;
 import io.kvorum.backups.state.Placements;
 import io.kvorum.backups.state.Placements.Placement;
@@ -50,7 +51,7 @@ final class VolumePlacement {
     void record(BackupManifest backup) throws IOException {
         SecondCopies site = SecondCopies.of(context);
         Map<String, Placement> stored = new TreeMap<>(before.stored());
-        Map<String, Placements.Misfit> misfits = new TreeMap<>(before.misfits());
+        Map<String, Misfit> misfits = new TreeMap<>(before.misfits());
         List<String> names = backup.volumes().stream()
                 .filter(each -> !each.source().excluded())
                 .map(SavedVolume::name)

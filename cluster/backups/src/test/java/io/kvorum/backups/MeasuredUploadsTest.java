@@ -3,10 +3,10 @@ package io.kvorum.backups;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kvorum.backups.repository.Misfit;
 import io.kvorum.backups.repository.SavedVolume;
 import io.kvorum.backups.repository.Shortages;
 import io.kvorum.backups.repository.SpaceShares;
-import io.kvorum.backups.state.Placements;
 import io.kvorum.backups.storage.BandwidthLimit;
 import io.kvorum.backups.storage.DirectoryFiles;
 import io.kvorum.backups.storage.DiskShare;
@@ -72,8 +72,8 @@ class MeasuredUploadsTest {
         assertThat(files.list("data")).hasSize(1);
     }
 
-    private static Map<String, Placements.Misfit> misfit(long bytes) {
-        return Map.of("a", new Placements.Misfit("h2", bytes, Samples.NOW));
+    private static Map<String, Misfit> misfit(long bytes) {
+        return Map.of("a", new Misfit("h2", bytes, Samples.NOW));
     }
 
     private RepositoryFiles uploads(Shortages shortages) throws IOException {

@@ -4,6 +4,7 @@ import static io.kvorum.backups.Samples.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.backups.node.LocalVolume;
+import io.kvorum.backups.repository.Misfit;
 import io.kvorum.backups.state.Placements;
 import io.kvorum.backups.state.Placements.Placement;
 import io.kvorum.backups.state.TargetState;
@@ -112,7 +113,7 @@ class SecondCopiesTest {
 
     @Test
     void aVolumeThatDoesNotFitIsAWarningAndIsNotRepeated() {
-        var misfit = new Placements(Map.of(), Map.of("a", new Placements.Misfit("h2", 5 << 20, SAVED)));
+        var misfit = new Placements(Map.of(), Map.of("a", new Misfit("h2", 5 << 20, SAVED)));
         SecondCopies copies = site(Set.of("h1", "h2"), peers(TargetState.INITIAL, misfit));
 
         assertThat(problems(copies)).containsExactly("no-space WARNING");

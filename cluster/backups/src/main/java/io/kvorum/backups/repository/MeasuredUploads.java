@@ -1,6 +1,5 @@
 package io.kvorum.backups.repository;
 
-import io.kvorum.backups.state.Placements;
 import io.kvorum.backups.storage.DiskShare;
 import io.kvorum.backups.storage.Location;
 import io.kvorum.restic.BackupFailed;
@@ -45,8 +44,7 @@ final class MeasuredUploads extends Subtree {
         this.ceilingBytes = share.usedBytes() + share.spareBytes();
         this.shares = shares;
         this.shortages = shortages;
-        Optional<Placements.Misfit> misfit =
-                shortages.known(volume.name()).filter(known -> known.bytes() > share.spareBytes());
+        Optional<Misfit> misfit = shortages.known(volume.name()).filter(known -> known.bytes() > share.spareBytes());
         this.isMeasuring = misfit.isPresent();
         if (isMeasuring && shortages.isSkipped(volume.name())) {
             throw Shortages.failure(volume, server, misfit.orElseThrow().bytes());

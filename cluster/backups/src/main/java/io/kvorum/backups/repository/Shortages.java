@@ -1,6 +1,5 @@
 package io.kvorum.backups.repository;
 
-import io.kvorum.backups.state.Placements;
 import io.kvorum.restic.BackupFailed;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +18,7 @@ public final class Shortages {
      */
     public record Shortage(String volume, String server, long bytes, long reservedBytes, boolean hasLeftovers) {}
 
-    private final Map<String, Placements.Misfit> known;
+    private final Map<String, Misfit> known;
     private final Set<String> skipped;
     private final Map<String, Shortage> found = new ConcurrentHashMap<>();
 
@@ -27,7 +26,7 @@ public final class Shortages {
      * @param known the volumes that did not fit earlier. Unless there is space now, they are measured, and nothing of them is written.
      * @param skipped those of them that are not even measured
      */
-    public Shortages(Map<String, Placements.Misfit> known, Set<String> skipped) {
+    public Shortages(Map<String, Misfit> known, Set<String> skipped) {
         this.known = known;
         this.skipped = skipped;
     }
@@ -41,7 +40,7 @@ public final class Shortages {
         return List.copyOf(found.values());
     }
 
-    public Optional<Placements.Misfit> known(String volume) {
+    public Optional<Misfit> known(String volume) {
         return Optional.ofNullable(known.get(volume));
     }
 

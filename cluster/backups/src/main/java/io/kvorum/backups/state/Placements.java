@@ -1,9 +1,9 @@
 package io.kvorum.backups.state;
 
+import io.kvorum.backups.repository.Misfit;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.membership.SharedRecord;
 import io.kvorum.store.Store;
-import java.time.Instant;
 import java.util.Map;
 
 /**
@@ -25,13 +25,6 @@ public record Placements(Map<String, Placement> stored, Map<String, Misfit> misf
         /** A restore may have moved the volume to the server that has its backup. */
         public boolean isApartOn(String currentNode) {
             return currentNode.equals(node) ? isApart : !currentNode.equals(server);
-        }
-    }
-
-    /** @param bytes the least space that the volume's backup needs on that server */
-    public record Misfit(String server, long bytes, Instant measured) {
-        public String describe() {
-            return "it needs at least %d MiB on %s".formatted(Math.ceilDiv(bytes, 1 << 20), server);
         }
     }
 
