@@ -47,6 +47,7 @@ public final class Backups implements ServerComponent {
     private final BackupEndpoint endpoint;
     private final TargetTrials trials;
     private final ReplacedVolumes replaced;
+    private final ForeignBackups foreign;
 
     public Backups(BackupSettings settings, BackupServer server, PrometheusRegistry metrics) {
         Path directory = server.snapshots().serverDirectory();
@@ -93,6 +94,7 @@ public final class Backups implements ServerComponent {
             }
         }));
         this.trials = new TargetTrials(context, host.scratch());
+        this.foreign = new ForeignBackups(context);
         this.replaced = new ReplacedVolumes(context, endpoint);
         if (!settings.targets().isEmpty()) {
             health.register(metrics);
@@ -148,6 +150,7 @@ public final class Backups implements ServerComponent {
     public void start() {
         restores.start();
         if (!context.settings().targets().isEmpty() && !context.settings().isDrill()) {
+            foreign.start();
             schedule.start();
             replaced.start();
         }
@@ -155,6 +158,7 @@ public final class Backups implements ServerComponent {
 
     @Override
     public void close() {
+        foreign.close();
         replaced.close();
         schedule.close();
         restores.close();

@@ -92,8 +92,23 @@ public record ClusterRepository(OpenTarget target, Location location, BackupKeys
         return location.repository(NAME);
     }
 
+    /** Returns true if neither the token nor the backup key opens it. Runs restic only if the token has no key there. */
+    public boolean isForeign() throws IOException, InterruptedException {
+        return tokenKeys().values().stream().noneMatch(key -> key.mark().equals(keys.mark()))
+                && !runIfOpened(UnaryOperator.identity(), "cat", "config", "--no-lock");
+    }
+
     /** Runs restic with the token, or with the backup key if the token was rotated since the last backup. */
     void run(UnaryOperator<ResticCommand> options, String... arguments) throws IOException, InterruptedException {
+        if (!runIfOpened(options, arguments)) {
+            throw new BackupFailed(
+                    "the token does not open the backups in %s; they need the token that their cluster had at its last backup to this target. If they are those of another cluster, give this one its own directory or prefix"
+                            .formatted(target.target()));
+        }
+    }
+
+    private boolean runIfOpened(UnaryOperator<ResticCommand> options, String... arguments)
+            throws IOException, InterruptedException {
         Stream<String> hint = tokenKeys().entrySet().stream()
                 .sorted(Comparator.comparing(
                         each -> keys.key().isEmpty() || !each.getValue().mark().equals(keys.mark())))
@@ -103,16 +118,14 @@ public record ClusterRepository(OpenTarget target, Location location, BackupKeys
         for (String password : keys.key().isEmpty() ? List.of(keys.token()) : List.of(keys.token(), keys.key())) {
             try {
                 options.apply(restic(password).command(all)).run();
-                return;
+                return true;
             } catch (ResticFailed e) {
                 if (e.exitCode() != ResticFailed.WRONG_PASSWORD) {
                     throw e;
                 }
             }
         }
-        throw new BackupFailed(
-                "the token does not open the backups in %s; they need the token that their cluster had at its last backup to this target. If they are those of another cluster, give this one its own directory or prefix"
-                        .formatted(target.target()));
+        return false;
     }
 
     private JsonNode lastMessage(String... arguments) throws IOException, InterruptedException {

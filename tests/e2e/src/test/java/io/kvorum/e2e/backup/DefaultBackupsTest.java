@@ -125,6 +125,24 @@ class DefaultBackupsTest {
         site.awaitOutput("cat " + site.directory("till-data") + "/sale", "third");
     }
 
+    @Test
+    @Order(8)
+    void aNewClusterOnTheHostSetsTheBackupsOfThePreviousOneAside() {
+        lab.powerOff("h2");
+        lab.powerOn("h2");
+        site.mountDisk("h2", BACKUPS, DISK_MIBIBYTES);
+        site.run(
+                "cd %s; rm -rf agent storage; find server -mindepth 1 -maxdepth 1 ! -name backup -exec rm -rf {} +; rm -rf /etc/rancher"
+                        .formatted(BackupSite.DATA));
+        site.cluster.start("h2", List.of());
+        site.cluster.awaitReady("h2");
+        site.startPod("shop", "h2", "busybox:1", "echo new >/data/sale; sleep 99999", "data");
+
+        site.await("h2", "k3s backup save");
+
+        site.run("test -e %s/.replaced/backups_*/cluster/config".formatted(BACKUPS));
+    }
+
     private static int usedMibibytes() {
         return Integer.parseInt(site.on("h2", "du -sm " + BACKUPS + "/peers | cut -f1"));
     }
