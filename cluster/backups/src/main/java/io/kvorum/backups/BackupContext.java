@@ -67,6 +67,11 @@ record BackupContext(
         return all.stream().filter(loss -> !confirmed.contains(loss.id())).toList();
     }
 
+    /** Returns true if the last copy of the lost data never gives way in this target. */
+    boolean protects(BackupTarget target, DataLoss loss) {
+        return !settings.isDefault(target) || !loss.hasLapsed(server.now());
+    }
+
     /**
      * Returns true if the default target had no volume at its last backup, and has none to save or waits for the end of an upgrade. Needs
      * no quorum.

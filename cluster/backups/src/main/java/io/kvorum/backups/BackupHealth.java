@@ -188,6 +188,9 @@ final class BackupHealth {
                 losses.stream()
                         .filter(loss -> loss.kind() != DataLoss.Kind.VANISHED)
                         .map(DataLoss::describe));
+        if (losses.stream().noneMatch(loss -> loss.kind() != DataLoss.Kind.VANISHED && isProtected(loss))) {
+            problems.replaceAll(problem -> problem.with(HealthProblem.Severity.ADVICE));
+        }
         addIfAny(
                 problems,
                 ProblemKind.DELETED_VOLUME_KEPT,
@@ -203,6 +206,12 @@ final class BackupHealth {
                         .filter(LeftDirectories.Entry::hasData)
                         .map(left -> "%s on %s".formatted(left.volume().path(), left.node())));
         return problems;
+    }
+
+    private boolean isProtected(DataLoss loss) {
+        return context.settings().targets().stream()
+                .anyMatch(target -> context.protects(target, loss)
+                        && context.state(target).peek().losses().contains(loss));
     }
 
     private static void addIfAny(List<HealthProblem> problems, ProblemKind kind, String message, Stream<String> items) {

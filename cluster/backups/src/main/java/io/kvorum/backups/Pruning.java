@@ -5,6 +5,7 @@ import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.BackupPruner;
 import io.kvorum.backups.repository.BackupRetention;
+import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.repository.HiddenMark;
 import io.kvorum.backups.repository.HiddenMark.Reason;
 import io.kvorum.backups.repository.PrunePlan;
@@ -150,14 +151,16 @@ record Pruning(BackupContext context, BackupCatalogue catalogue, Consumer<String
         delete(selected, history, true).forEach(progress);
     }
 
-    /** Returns the backups that may give way on a server's disk: the expired ones first, then the oldest, and no last copy of anything. */
+    /** Returns the backups that may give way on a server's disk: the expired ones first, then the oldest, and no last copy that is protected. */
     List<BackupManifest> expendable() throws IOException {
         PrunePlan.View view = view();
         List<BackupManifest> line = view.history().line();
         List<BackupManifest> candidates = new ArrayList<>(view.history().managed(view.now()));
-        candidates.removeIf(each -> view.needed().contains(each.name())
-                || view.history().losses().stream()
-                        .anyMatch(loss -> loss.backup().equals(each.name())));
+        List<String> pinned = view.history().losses().stream()
+                .filter(loss -> context.protects(target(), loss))
+                .map(DataLoss::backup)
+                .toList();
+        candidates.removeIf(each -> view.needed().contains(each.name()) || pinned.contains(each.name()));
         for (BackupManifest newest : line.stream().limit(1).toList()) {
             candidates.remove(newest);
             for (SavedVolume volume : newest.volumes()) {
@@ -192,6 +195,8 @@ record Pruning(BackupContext context, BackupCatalogue catalogue, Consumer<String
         Map<BackupManifest, Grounds> selected = new LinkedHashMap<>();
         backups.forEach(each -> selected.put(each, new Grounds.DiskPressure()));
         delete(selected, context.history(catalogue), true).forEach(progress);
+        BackupHistory history = context.history(catalogue);
+        context.state(target()).update(state -> state.with(history));
     }
 
     private static boolean isHiddenByCommand(@Nullable HiddenMark mark) {

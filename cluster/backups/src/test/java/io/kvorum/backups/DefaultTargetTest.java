@@ -5,8 +5,12 @@ import static io.kvorum.backups.storage.BackupTarget.PEERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.backups.node.SiteInventory;
+import io.kvorum.backups.repository.BackupHistory;
+import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.BackupRetention;
+import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.repository.RepositorySetup;
+import io.kvorum.backups.repository.SavedVolume;
 import io.kvorum.backups.state.TargetState;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.backups.storage.BandwidthLimit;
@@ -14,12 +18,17 @@ import io.kvorum.backups.storage.DiskShare;
 import io.kvorum.backups.storage.OpenTarget;
 import io.kvorum.backups.storage.Targets;
 import io.kvorum.inmemory.InMemoryStore;
+import io.kvorum.model.health.HealthProblem;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.release.ReleaseWindow;
+import io.kvorum.restic.job.VolumeResult;
+import io.kvorum.snapshots.SnapshotSettings;
 import io.kvorum.status.workload.ObjectSource;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -40,6 +49,7 @@ class DefaultTargetTest implements ObjectSource {
 
     private final InMemoryStore store = new InMemoryStore(1 << 20, InstantSource.system());
     private final Map<String, List<String>> objects = new HashMap<>();
+    private Instant now = NOW;
 
     @AfterEach
     void close() {
@@ -91,6 +101,36 @@ class DefaultTargetTest implements ObjectSource {
         assertThat(bucket.absentOf(List.of("h1", "h2"))).isEmpty();
     }
 
+    @Test
+    void theLastCopyOfAnEmptiedVolumeIsProtectedForTwoWeeks(@TempDir Path directory) throws IOException {
+        BackupContext context = context(directory);
+        SavedVolume full = Samples.frozen("a")
+                .with(new VolumeResult("a", "c".repeat(64), VolumeResult.FROZEN, 1 << 20, 0, "", null, ""));
+        List<BackupManifest> backups = List.of(Samples.backup(2, 2, Samples.frozen("a")), Samples.backup(1, 1, full));
+        BackupHistory history = BackupHistory.of(backups, "", "", NOW);
+        context.state(PEERS).update(state -> state.with(history));
+        DataLoss loss = history.losses().getFirst();
+
+        now = NOW.plus(Duration.ofDays(13));
+        assertThat(context.protects(PEERS, loss)).isTrue();
+        assertThat(severities(context, ProblemKind.VOLUME_DATA_LOST)).containsExactly(HealthProblem.Severity.WARNING);
+
+        now = NOW.plus(Duration.ofDays(14));
+        var later = new BackupManifest(1, "b3", "cluster", 3, now, 3, true, List.of(Samples.frozen("a")), null);
+        assertThat(history.lossesWith(later)).containsExactly(loss);
+        assertThat(context.protects(PEERS, loss)).isFalse();
+        assertThat(context.protects(new BackupTarget("/mnt/usb"), loss)).isTrue();
+        assertThat(severities(context, ProblemKind.VOLUME_DATA_LOST)).containsExactly(HealthProblem.Severity.ADVICE);
+    }
+
+    private static List<HealthProblem.Severity> severities(BackupContext context, ProblemKind kind) throws IOException {
+        return new BackupHealth(context)
+                .report().problems().stream()
+                        .filter(problem -> problem.is(kind))
+                        .map(HealthProblem::severity)
+                        .toList();
+    }
+
     @Override
     public <T> Callable<List<T>> summaries(
             String group, String resource, String namespace, Function<JsonNode, T> summarizer) {
@@ -122,7 +162,7 @@ class DefaultTargetTest implements ObjectSource {
                 "h1",
                 List.of(),
                 directory,
-                null,
+                new SnapshotSettings(false, "", "", 0, directory, true, false, false, null, directory, Duration.ZERO),
                 store,
                 null,
                 () -> "token",
@@ -136,7 +176,7 @@ class DefaultTargetTest implements ObjectSource {
                 name -> name,
                 null,
                 () -> false,
-                InstantSource.fixed(NOW));
+                () -> now);
         var host = new Targets.Host(
                 "h1", directory, directory, directory.resolve("tmp"), false, DiskShare.Rules.CONFIGURED);
         var targets = new Targets(host, settings.targets(), new BandwidthLimit(0), null, _ -> List.of());

@@ -46,8 +46,10 @@ final class DataLosses {
         String origin = copy.source().origin();
         Optional<SavedVolume> same = backup.volume(before.name());
         Optional<SavedVolume> ofClaim = backup.volumeOf(before.claim());
+        // A clock that was set back must not shorten the grace period.
+        long noticed = Math.max(backup.time().getEpochSecond(), last.time().getEpochSecond());
         Function<DataLoss.Kind, Optional<DataLoss>> loss = kind -> Optional.of(new DataLoss(
-                kind, before.claim(), origin, last.name(), copy.result().bytes()));
+                kind, before.claim(), origin, last.name(), copy.result().bytes(), noticed));
         if (same.filter(volume -> !volume.source().origin().equals(origin)).isPresent()) {
             return Optional.empty(); // A restore has replaced it on request.
         }
@@ -79,9 +81,10 @@ final class DataLosses {
                 .isPresent();
         DataLoss.Kind kind =
                 loss.kind() == DataLoss.Kind.VANISHED && now.isPresent() ? DataLoss.Kind.REPLACED : loss.kind();
+        long noticed = loss.noticed() == 0 ? backup.time().getEpochSecond() : loss.noticed();
         return isBack
                 ? Optional.empty()
-                : Optional.of(new DataLoss(kind, loss.claim(), loss.origin(), loss.backup(), loss.bytes()));
+                : Optional.of(new DataLoss(kind, loss.claim(), loss.origin(), loss.backup(), loss.bytes(), noticed));
     }
 
     private static boolean hasShrunk(long before, long now) {
