@@ -64,6 +64,7 @@ final class BackupSchedule implements AutoCloseable {
     void start() {
         startNanos = System.nanoTime();
         task.start();
+        disk.start();
     }
 
     /** A failed backup is repeated at growing intervals, and at each scheduled time. */
@@ -129,9 +130,6 @@ final class BackupSchedule implements AutoCloseable {
                         state -> isTestDue(state, interval, now()),
                         () -> new BackupOperations(context, target, _ -> {}).test(interval));
             }
-        }
-        if (targets.contains(BackupTarget.PEERS)) {
-            disk.check();
         }
         if (!problems.isEmpty()) {
             throw new BackupFailed("the new token does not open the backups yet: " + problems.getFirst());
@@ -210,6 +208,7 @@ final class BackupSchedule implements AutoCloseable {
 
     @Override
     public void close() {
+        disk.close();
         task.close();
     }
 }

@@ -7,6 +7,7 @@ import io.kvorum.backups.state.ClusterLock;
 import io.kvorum.inmemory.InMemoryStore;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +38,25 @@ class ClusterLockTest {
                 .hasMessageContaining("full");
 
         assertThat(lock("h2").call(_ -> {}, () -> "ran")).isEqualTo("ran");
+    }
+
+    @Test
+    void anUrgentOperationInterruptsTheRunningOneAndStartsAfterItsEnd() throws Exception {
+        var ended = new CountDownLatch(1);
+        var urgent = new FutureTask<>(() -> lock("h2").callUrgently(ended::getCount));
+
+        assertThatThrownBy(() -> lock("h1").call(_ -> {}, () -> {
+                    Thread.ofVirtual().start(urgent);
+                    try {
+                        return ended.await(1, TimeUnit.MINUTES);
+                    } finally {
+                        ended.countDown();
+                    }
+                }))
+                .hasMessageContaining("must free disk space");
+
+        assertThat(urgent.get(30, TimeUnit.SECONDS)).isZero();
+        assertThat(lock("h1").call(_ -> {}, () -> "resumed")).isEqualTo("resumed");
     }
 
     private ClusterLock lock(String server) {

@@ -15,6 +15,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -31,11 +32,18 @@ public final class ClusterLock implements AutoCloseable {
     private static final Duration GIVE_UP = Duration.ofSeconds(40);
     private static final Duration TAKE_OVER = Duration.ofSeconds(75);
     private static final Duration WAIT_LIMIT = Duration.ofHours(1);
+    private static final Duration URGENT_WAIT_LIMIT = Duration.ofMinutes(5);
+
+    /** Other operations leave the lock alone for this time after an urgent one has asked for it. */
+    private static final Duration PRECEDENCE = Duration.ofSeconds(5);
 
     /** @param server empty if the lock is free */
     record Holder(String server, long counter) {}
 
     private final SharedRecord<Holder> record;
+    /** Changes every second while an urgent operation waits, so a server that dies leaves no request behind. */
+    private final SharedRecord<Holder> request;
+
     private final String server;
     /** Held until the operation's thread has ended. */
     private final Semaphore local = new Semaphore(1, true);
@@ -45,6 +53,7 @@ public final class ClusterLock implements AutoCloseable {
 
     public ClusterLock(Store store, String name, String server) {
         this.record = BackupRecords.of(store, name + "-lock", Holder.class, new Holder("", 0));
+        this.request = BackupRecords.of(store, name + "-lock-request", Holder.class, new Holder("", 0));
         this.server = server;
     }
 
@@ -54,7 +63,16 @@ public final class ClusterLock implements AutoCloseable {
      * @throws BackupFailed for any failure of the operation
      */
     public <T> T call(Consumer<String> progress, Callable<T> operation) throws InterruptedException {
-        acquire(progress);
+        return call(progress, false, operation);
+    }
+
+    /** Like {@link #call}, but interrupts the running operation on any server, unless that is urgent too. */
+    public <T> T callUrgently(Callable<T> operation) throws InterruptedException {
+        return call(_ -> {}, true, operation);
+    }
+
+    private <T> T call(Consumer<String> progress, boolean isUrgent, Callable<T> operation) throws InterruptedException {
+        Holder asked = acquire(progress, isUrgent);
         var task = new FutureTask<>(operation);
         running = task;
         Threads.startPlatform("backup", () -> {
@@ -63,7 +81,7 @@ public final class ClusterLock implements AutoCloseable {
             release();
         });
         try {
-            return renewUntilDone(task);
+            return renewUntilDone(task, () -> !isUrgent && isRequestedSince(asked));
         } catch (ExecutionException e) {
             throw new BackupFailed(BackupFailed.describe(task.exceptionNow()), e);
         } catch (CancellationException e) {
@@ -78,13 +96,26 @@ public final class ClusterLock implements AutoCloseable {
         return local.availablePermits() > 0;
     }
 
-    private void acquire(Consumer<String> progress) throws InterruptedException {
+    /** Returns true if no operation runs on any server. */
+    public boolean isFree() {
+        Holder holder = record.peek();
+        return isIdle() && (holder.server().isEmpty() || isOwn(holder));
+    }
+
+    /** Returns the last request that it has seen. */
+    private Holder acquire(Consumer<String> progress, boolean isUrgent) throws InterruptedException {
         long start = System.nanoTime();
         Holder seen = record.read();
         long seenSince = start;
-        while (!isClosed && System.nanoTime() - start < WAIT_LIMIT.toNanos()) {
-            if (tryAcquire(seen, System.nanoTime() - seenSince > TAKE_OVER.toNanos())) {
-                return;
+        Holder asked = request.peek();
+        long askedAt = start - PRECEDENCE.toNanos();
+        while (!isClosed && System.nanoTime() - start < (isUrgent ? URGENT_WAIT_LIMIT : WAIT_LIMIT).toNanos()) {
+            if ((isUrgent || System.nanoTime() - askedAt >= PRECEDENCE.toNanos())
+                    && tryAcquire(seen, System.nanoTime() - seenSince > TAKE_OVER.toNanos())) {
+                return asked;
+            }
+            if (isUrgent) {
+                request.update(last -> new Holder(server, last.counter() + 1));
             }
             progress.accept(
                     "waiting for an earlier operation" + (seen.server().isEmpty() ? "" : " on " + seen.server()));
@@ -92,6 +123,9 @@ public final class ClusterLock implements AutoCloseable {
             Holder now = record.read();
             seenSince = now.equals(seen) ? seenSince : System.nanoTime();
             seen = now;
+            Holder latest = request.peek();
+            askedAt = latest.equals(asked) ? askedAt : System.nanoTime();
+            asked = latest;
         }
         throw new BackupFailed("an earlier operation is still running on " + seen.server());
     }
@@ -113,12 +147,24 @@ public final class ClusterLock implements AutoCloseable {
         }
     }
 
-    private <T> T renewUntilDone(FutureTask<T> task) throws InterruptedException, ExecutionException {
+    private boolean isRequestedSince(Holder asked) {
+        try {
+            return !request.peek().equals(asked);
+        } catch (StoreException e) {
+            LOG.atDebug().setCause(e).log("failed to read the requests for the backup lock");
+            return false;
+        }
+    }
+
+    private <T> T renewUntilDone(FutureTask<T> task, BooleanSupplier mustYield) throws InterruptedException, ExecutionException {
         long renewed = System.nanoTime();
         while (task.isDone() || System.nanoTime() - renewed < GIVE_UP.toNanos()) {
             try {
                 return task.get(RENEWAL.toSeconds(), TimeUnit.SECONDS);
             } catch (TimeoutException _) {
+                if (mustYield.getAsBoolean()) {
+                    throw new BackupFailed("the operation was stopped because a server must free disk space");
+                }
                 long now = System.nanoTime();
                 renewed = replaceOwn(server) ? now : renewed;
             }

@@ -23,6 +23,11 @@ public record DiskShare(long usedBytes, long spareBytes, long untilEvictionBytes
         return Math.max(0, missing);
     }
 
+    /** Returns true if the free space has fallen more than halfway from the limit for backups to the point of eviction. */
+    public boolean isUrgent() {
+        return -spareBytes > untilEvictionBytes;
+    }
+
     /**
      * The rules for one disk.
      *

@@ -40,6 +40,12 @@ class DiskShareTest {
     }
 
     @Test
+    void spaceIsUrgentHalfwayToAnEviction() {
+        assertThat(new DiskShare(50, -20, 60).isUrgent()).isFalse();
+        assertThat(new DiskShare(50, -41, 39).isUrgent()).isTrue();
+    }
+
+    @Test
     void theSpareSpaceCrossesNoThreshold() {
         var random = new Random(1);
         for (int i = 0; i < 10_000; i++) {
