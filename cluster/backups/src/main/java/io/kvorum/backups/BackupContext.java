@@ -1,5 +1,6 @@
 package io.kvorum.backups;
 
+import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.backups.repository.BackupCatalogue;
@@ -65,6 +66,27 @@ record BackupContext(
                 ? List.of()
                 : ConfirmedLosses.in(server.store()).peek().ids();
         return all.stream().filter(loss -> !confirmed.contains(loss.id())).toList();
+    }
+
+    /** Returns true if the default target cannot save the volume because its Node was deleted. That is no failure. Needs no quorum. */
+    boolean isOrphan(BackupTarget target, LocalVolume volume) throws IOException {
+        String node = volume.node();
+        return settings.isDefault(target)
+                && !volume.volume().isShared()
+                && !node.isEmpty()
+                && site.nodes().stream()
+                        .noneMatch(each -> each.name().equals(node) || each.hostName().equals(node));
+    }
+
+    /** Returns the volumes of which the target should get new copies. Needs no quorum. */
+    List<LocalVolume> withoutOrphans(BackupTarget target, List<LocalVolume> volumes) throws IOException {
+        List<LocalVolume> rest = new ArrayList<>();
+        for (LocalVolume volume : volumes) {
+            if (!isOrphan(target, volume)) {
+                rest.add(volume);
+            }
+        }
+        return rest;
     }
 
     /** Returns true if the last copy of the lost data never gives way in this target. */

@@ -71,7 +71,7 @@ final class BackupHealth {
                 SaveRules.maxAge(interval, SAVE_TIME, Duration.ofNanos(System.nanoTime() - startNanos));
         for (BackupTarget target : context.settings().targets()) {
             if (!context.isAtRest(target)) {
-                problems.addAll(problemsOf(target, volumes, maxAge));
+                problems.addAll(problemsOf(target, context.withoutOrphans(target, volumes), maxAge));
             }
         }
         if (!volumes.isEmpty()) {
@@ -106,7 +106,8 @@ final class BackupHealth {
                             "This cluster is a restore drill: it saves no backups, sends no notifications and has no virtual IP, and its pods cannot connect to other hosts."));
             return new BackupStatus.Report(status, problems);
         }
-        problems.addAll(missingCopies(copies, volumes));
+        boolean hasOnlyPeers = context.settings().targets().equals(List.of(BackupTarget.PEERS));
+        problems.addAll(missingCopies(copies, hasOnlyPeers ? context.withoutOrphans(BackupTarget.PEERS, volumes) : volumes));
         return new BackupStatus.Report(status, problems);
     }
 

@@ -209,6 +209,11 @@ record BackupOperations(BackupContext context, BackupTarget target, Consumer<Str
                 BackupVerifier.Report report = new BackupVerifier(catalogue, part, progress).verify(backup.get());
                 outcome.backups().add(backup.get());
                 outcome.problems().addAll(report.problems());
+                for (SavedVolume volume : backup.get().volumes()) {
+                    if (!volume.hasData() && context.isOrphan(target, volume.source())) {
+                        outcome.problems().remove(BackupVerifier.noData(volume));
+                    }
+                }
                 damaged.addAll(report.damaged());
             } else if (name.isEmpty()) {
                 outcome.problems().addAll(catalogue.problems());

@@ -110,10 +110,15 @@ final class BackupRun {
                         .toList()),
                 history);
         onEachLocation(location -> catalogue.save(location, manifest));
-        manifest.volumes().stream()
-                .filter(each -> !each.result().error().isEmpty())
-                .forEach(
-                        each -> problems.add(each.claim() + ": " + each.result().error()));
+        for (SavedVolume volume : manifest.volumes()) {
+            String error = volume.result().error();
+            if (!error.isEmpty() && context.isOrphan(catalogue.target().target(), volume.source())) {
+                // Its entry stays in the manifest, so that the retention keeps its last copy.
+                progress.accept("note: %s is not saved, because its node was deleted".formatted(volume.claim()));
+            } else if (!error.isEmpty()) {
+                problems.add(volume.claim() + ": " + error);
+            }
+        }
         return manifest;
     }
 

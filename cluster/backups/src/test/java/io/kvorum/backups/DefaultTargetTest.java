@@ -4,6 +4,7 @@ import static io.kvorum.backups.Samples.NOW;
 import static io.kvorum.backups.storage.BackupTarget.PEERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.backups.repository.BackupHistory;
 import io.kvorum.backups.repository.BackupManifest;
@@ -121,6 +122,25 @@ class DefaultTargetTest implements ObjectSource {
         assertThat(context.protects(PEERS, loss)).isFalse();
         assertThat(context.protects(new BackupTarget("/mnt/usb"), loss)).isTrue();
         assertThat(severities(context, ProblemKind.VOLUME_DATA_LOST)).containsExactly(HealthProblem.Severity.ADVICE);
+    }
+
+    @Test
+    void itNeedsNoCopyOfAVolumeWhoseNodeWasDeleted(@TempDir Path directory) throws IOException {
+        BackupContext context = context(directory);
+        objects.put("persistentvolumes", List.of("""
+                {"metadata": {"name": "a", "annotations": {"pv.kubernetes.io/provisioned-by": "rancher.io/local-path"}},
+                 "spec": {"local": {"path": "/storage/a"}, "nodeAffinity": {"values": ["node"]}}}"""));
+        List<LocalVolume> volumes = context.site().volumes();
+        context.state(PEERS).update(state -> state.saved(NOW, Map.of("b", new TargetState.Copy(NOW, "frozen"))));
+
+        objects.put("nodes", List.of(node(CURRENT, "Unknown")));
+        assertThat(context.withoutOrphans(PEERS, volumes)).hasSize(1);
+        assertThat(severities(context, ProblemKind.VOLUME_BACKUP_MISSING)).isNotEmpty();
+
+        objects.put("nodes", List.of());
+        assertThat(context.withoutOrphans(PEERS, volumes)).isEmpty();
+        assertThat(context.withoutOrphans(new BackupTarget("/mnt/usb"), volumes)).hasSize(1);
+        assertThat(severities(context, ProblemKind.VOLUME_BACKUP_MISSING)).isEmpty();
     }
 
     private static List<HealthProblem.Severity> severities(BackupContext context, ProblemKind kind) throws IOException {

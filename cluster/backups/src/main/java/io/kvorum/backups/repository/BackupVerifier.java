@@ -49,6 +49,11 @@ public final class BackupVerifier {
         return report;
     }
 
+    /** Returns the problem of a volume without a copy. */
+    public static String noData(SavedVolume volume) {
+        return "%s has no data in the target, or the server that stores it is down".formatted(volume.claim());
+    }
+
     private void verify(ClusterRepository repository) throws IOException, InterruptedException {
         try {
             repository.run(UnaryOperator.identity(), "check", part.option(), "--no-lock");
@@ -68,8 +73,7 @@ public final class BackupVerifier {
         SavedVolume saved = source.volume(volume.name()).orElseThrow();
         Optional<Location> location = catalogue.locate(saved);
         if (location.isEmpty()) {
-            report.problems()
-                    .add("%s has no data in the target, or the server that stores it is down".formatted(saved.claim()));
+            report.problems().add(noData(saved));
             return;
         }
         try {
