@@ -40,6 +40,7 @@ final class BackupSchedule implements AutoCloseable {
     private final Optional<CronTimes> times;
     private final SaveSchedule task;
     private final DiskWatch disk;
+    private final RestingTarget resting;
     /** The remaining fields belong to the task, and to the operation for which it waits. */
     private final Map<BackupTarget, Long> savedNanos = new HashMap<>();
 
@@ -50,6 +51,7 @@ final class BackupSchedule implements AutoCloseable {
         this.context = context;
         this.lock = lock;
         this.disk = new DiskWatch(context, lock);
+        this.resting = new RestingTarget(context, System::nanoTime);
         this.times = context.settings().schedule(context.server().caHash());
         this.task = new SaveSchedule(
                 BackgroundTask.named("backup-schedule")
@@ -121,6 +123,7 @@ final class BackupSchedule implements AutoCloseable {
         if (slot.isPresent()
                 && hasRunFor(context.restores().peek().waiting().isEmpty() ? START_DELAY : Duration.ofHours(1))) {
             saveDue(targets);
+            resting.expireIfDue(lock);
         }
         Duration interval = context.server().snapshots().restoreTestInterval();
         for (BackupTarget target : targets) {

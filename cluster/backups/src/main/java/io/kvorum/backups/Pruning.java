@@ -16,6 +16,7 @@ import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.membership.SharedRecord;
 import io.kvorum.nodestate.replaced.Grounds;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -194,7 +195,22 @@ record Pruning(BackupContext context, BackupCatalogue catalogue, Consumer<String
     void giveWay(List<BackupManifest> backups) throws IOException, InterruptedException {
         Map<BackupManifest, Grounds> selected = new LinkedHashMap<>();
         backups.forEach(each -> selected.put(each, new Grounds.DiskPressure()));
-        delete(selected, context.history(catalogue), true).forEach(progress);
+        deleteAndRecord(selected, true);
+    }
+
+    /** Deletes the expendable backups of a target without volumes, except for the listed on-demand ones. */
+    void expireAtRest(Duration elapsed) throws IOException, InterruptedException {
+        Map<BackupManifest, HiddenMark> marks = catalogue.marks();
+        Map<BackupManifest, Grounds> selected = new LinkedHashMap<>();
+        expendable().stream()
+                .filter(each -> each.slot() != BackupManifest.ON_DEMAND || marks.containsKey(each))
+                .forEach(each -> selected.put(each, new Grounds.GracePeriod(elapsed)));
+        deleteAndRecord(selected, false);
+    }
+
+    private void deleteAndRecord(Map<BackupManifest, Grounds> selected, boolean isThorough)
+            throws IOException, InterruptedException {
+        delete(selected, context.history(catalogue), isThorough).forEach(progress);
         BackupHistory history = context.history(catalogue);
         context.state(target()).update(state -> state.with(history));
     }

@@ -35,6 +35,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -141,6 +142,29 @@ class DefaultTargetTest implements ObjectSource {
         assertThat(context.withoutOrphans(PEERS, volumes)).isEmpty();
         assertThat(context.withoutOrphans(new BackupTarget("/mnt/usb"), volumes)).hasSize(1);
         assertThat(severities(context, ProblemKind.VOLUME_BACKUP_MISSING)).isEmpty();
+    }
+
+    @Test
+    void withoutVolumesItsBackupsExpireAfterFourWeeksOfOperation(@TempDir Path directory) throws IOException {
+        BackupContext context = context(directory);
+        var nanos = new AtomicLong();
+        var resting = new RestingTarget(context, nanos::get);
+        context.state(PEERS).update(state -> state.saved(NOW, Map.of()).withSequence(5));
+
+        for (int day = 0; day < RestingTarget.DAYS; day++) {
+            assertThat(resting.countDay()).isFalse();
+            now = now.plus(Duration.ofDays(1000));
+            assertThat(resting.countDay()).as("after a jump of the clock").isFalse();
+            nanos.addAndGet(Duration.ofDays(1).toNanos());
+        }
+        objects.put("persistentvolumes", List.of(VOLUME));
+        assertThat(resting.countDay()).as("with a volume").isFalse();
+        objects.clear();
+        assertThat(resting.countDay()).isTrue();
+
+        context.state(PEERS).update(state -> state.withSequence(6));
+        nanos.addAndGet(Duration.ofDays(1).toNanos());
+        assertThat(resting.countDay()).as("after a new backup").isFalse();
     }
 
     private static List<HealthProblem.Severity> severities(BackupContext context, ProblemKind kind) throws IOException {
