@@ -108,8 +108,12 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
             }
             case "external-copies" -> result("volumes", new ExternalCopies(context).find(targets, progress), List.of());
             case "verify" -> lock.call(progress, () -> onEach(targets, name, progress, each -> each.verify(name)));
-            case "prune", "prune-other-writers" ->
-                lock.call(progress, () -> onEach(targets, name, progress, each -> each.prune(request)));
+            case "prune", "prune-other-writers" -> {
+                var results = new TargetResults(context.settings(), name, progress);
+                yield lock.call(
+                        progress,
+                        () -> onEach(targets, isDryRun ? results.listingAll() : results, progress, each -> each.prune(request)));
+            }
             case "confirm-token" -> lock.call(progress, () -> confirmToken(progress));
             case "confirm-loss" -> confirmLoss(order(request).claims());
             case "restore" -> restore(order(request), targets, request.target().isEmpty(), isDryRun, progress);
@@ -181,7 +185,12 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
     private ObjectNode onEach(
             List<BackupTarget> targets, String name, Consumer<String> progress, TargetOperation operation)
             throws InterruptedException {
-        var results = new TargetResults(context.settings(), name, progress);
+        return onEach(targets, new TargetResults(context.settings(), name, progress), progress, operation);
+    }
+
+    private ObjectNode onEach(
+            List<BackupTarget> targets, TargetResults results, Consumer<String> progress, TargetOperation operation)
+            throws InterruptedException {
         for (BackupTarget target : targets) {
             results.add(target, operation.run(new BackupOperations(context, target, progress)));
         }

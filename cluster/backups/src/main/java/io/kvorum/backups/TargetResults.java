@@ -19,6 +19,7 @@ final class TargetResults {
     private final List<String> problems = new ArrayList<>();
 
     private boolean hasConfigured;
+    private boolean listsAll;
 
     /** @param name of the backup that the command has asked for; empty if there is none */
     TargetResults(BackupSettings settings, String name, Consumer<String> progress) {
@@ -27,13 +28,21 @@ final class TargetResults {
         this.progress = progress;
     }
 
+    /** Makes the result name the default target's backups in any case, as a preview of deletions must. */
+    TargetResults listingAll() {
+        listsAll = true;
+        return this;
+    }
+
     /** The default target must come last. */
     void add(BackupTarget target, BackupOperations.Outcome outcome) {
         if (settings.isDefault(target)
                 && hasConfigured
                 && problems.isEmpty()
                 && (name.isEmpty() || !backups.isEmpty())) {
-            if (!outcome.backups().isEmpty()) {
+            if (listsAll) {
+                list(target, outcome);
+            } else if (!outcome.backups().isEmpty()) {
                 progress.accept("note: the default target is not shown; select it with --backup-target " + target);
             }
             outcome.problems().stream()
@@ -42,10 +51,14 @@ final class TargetResults {
             return;
         }
         hasConfigured = true;
+        list(target, outcome);
+        outcome.problems().forEach(problem -> problems.add(target + ": " + problem));
+    }
+
+    private void list(BackupTarget target, BackupOperations.Outcome outcome) {
         outcome.backups()
                 .forEach(backup -> backups.add(
                         backup.describe(target).put("hidden", outcome.hidden().contains(backup))));
-        outcome.problems().forEach(problem -> problems.add(target + ": " + problem));
     }
 
     ObjectNode toJson() {

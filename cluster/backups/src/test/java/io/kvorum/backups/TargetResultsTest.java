@@ -61,6 +61,16 @@ class TargetResultsTest {
     }
 
     @Test
+    void aPreviewOfDeletionsListsItsBackups() {
+        results.listingAll().add(USB, new BackupOperations.Outcome(SAVED, List.of()));
+        results.add(BackupTarget.PEERS, new BackupOperations.Outcome(SAVED, List.of("unreadable")));
+
+        JsonNode json = results.toJson();
+        assertThat(json.findValuesAsString("target")).containsExactly("/mnt/usb", "peers");
+        assertThat(json.path("problems")).isEmpty();
+    }
+
+    @Test
     void itIsShownIfAConfiguredTargetFails() {
         results.add(USB, new BackupOperations.Outcome(List.of(), List.of("not mounted")));
         results.add(BackupTarget.PEERS, new BackupOperations.Outcome(SAVED, List.of()));
