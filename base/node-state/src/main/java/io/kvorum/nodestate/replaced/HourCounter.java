@@ -56,9 +56,9 @@ final class HourCounter {
     }
 
     /** Completes interrupted erasures, and deletes abandoned copies and holds, and empty directories. */
-    void sweep(long nowNanos) throws IOException {
+    void sweep(List<Path> directories, long nowNanos) throws IOException {
         Map<Path, Long> next = new HashMap<>();
-        for (Path directory : store.directories()) {
+        for (Path directory : directories) {
             for (Path stray : EntryFiles.strays(directory)) {
                 long since = straySinceNanos.getOrDefault(stray, nowNanos);
                 boolean isDue = nowNanos - since >= STRAY_NANOS

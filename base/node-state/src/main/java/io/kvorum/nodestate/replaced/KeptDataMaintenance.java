@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The steps of {@link ReplacedDataUpkeep}: it ages, measures and erases the entries. Other threads may read the snapshot. */
 final class KeptDataMaintenance {
@@ -29,6 +30,7 @@ final class KeptDataMaintenance {
     }
 
     private final ReplacedData store;
+    private final Predicate<Path> scope;
     private final Function<Path, Optional<FileSystemUsage>> disks;
     private final Function<FileSystemUsage, DiskAmount> thresholds;
     private final HourCounter counter;
@@ -46,11 +48,14 @@ final class KeptDataMaintenance {
     private long listedNanos;
     private volatile Snapshot snapshot = Snapshot.EMPTY;
 
+    /** @param scope selects the roots that it maintains */
     KeptDataMaintenance(
             ReplacedData store,
+            Predicate<Path> scope,
             Function<Path, Optional<FileSystemUsage>> disks,
             Function<FileSystemUsage, DiskAmount> thresholds) {
         this.store = store;
+        this.scope = scope;
         this.disks = disks;
         this.thresholds = thresholds;
         this.counter = new HourCounter(store);
@@ -86,7 +91,7 @@ final class KeptDataMaintenance {
     /** Other components change the store without a notice, but each change shows in the time of a directory. */
     private void refresh(long nowNanos) throws IOException {
         Map<Path, FileTime> times = new HashMap<>();
-        for (Path directory : store.directories()) {
+        for (Path directory : store.directories(scope)) {
             times.put(directory, Files.getLastModifiedTime(directory));
         }
         if (!times.isEmpty() && times.equals(listed) && nowNanos - listedNanos < LIST_NANOS) {
@@ -97,13 +102,13 @@ final class KeptDataMaintenance {
         Map<Path, KeptEntry> known = Map.copyOf(entries);
         entries.clear();
         stuck.clear();
-        for (KeptEntry entry : store.list()) {
+        for (KeptEntry entry : store.list(scope)) {
             KeptEntry before = known.getOrDefault(entry.path(), entry);
             entries.put(entry.path(), entry.isMeasured() ? entry : entry.withUsage(before.bytes(), before.inodes()));
         }
         List<KeptEntry> expired = counter.count(List.copyOf(entries.values()), nowNanos);
         erase(expired.stream().filter(entry -> !store.isHeld(entry)).toList(), HourCounter.grounds());
-        counter.sweep(nowNanos);
+        counter.sweep(store.directories(scope), nowNanos);
         erasable = new TreeMap<>();
         for (KeptEntry entry : entries.values()) {
             if (!store.isHeld(entry) && KeptLogicalVolume.of(entry, store).isEmpty()) {

@@ -6,6 +6,8 @@ import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Predicate;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -22,12 +24,18 @@ final class LegacyIndex {
     }
 
     /** Registers the directories of its entries, and removes the entries whose data is gone. */
-    static void adopt(ReplacedData store) throws IOException {
+    static void adopt(ReplacedData store, Predicate<Path> scope) throws IOException {
         Path index = in(store.dataDirectory());
         for (String name : Directories.names(index)) {
             String data = directory(index.resolve(name));
-            if (data.matches("/.*\\.replaced/[^/]+") && Files.exists(Path.of(data))) {
-                store.register(Path.of(data).resolve("../..").normalize());
+            Optional<Path> root = Optional.of(data)
+                    .filter(path -> path.matches("/.*\\.replaced/[^/]+"))
+                    .map(path -> Path.of(path).resolve("../..").normalize());
+            if (root.filter(scope.negate()).isPresent()) {
+                continue;
+            }
+            if (root.isPresent() && Files.exists(Path.of(data))) {
+                store.register(root.get());
             } else {
                 Files.deleteIfExists(index.resolve(name));
             }

@@ -2,6 +2,7 @@ package io.kvorum.nodestate.replaced;
 
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.ChecksummedFile;
+import io.kvorum.files.DataMount;
 import io.kvorum.files.Directories;
 import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,8 +97,7 @@ public record ReplacedData(Path dataDirectory, InstantSource clock) {
     /** Adds a root to the index if it has kept data. The kubelet calls it for each storage path, which repairs a lost index. */
     public void register(Path root) {
         if (Files.isDirectory(root.resolve(DIRECTORY), LinkOption.NOFOLLOW_LINKS)
-                && STANDARD_ROOTS.stream()
-                        .noneMatch(row -> row.in(dataDirectory).equals(root))
+                && standardRoots().noneMatch(root::equals)
                 && ChecksummedFile.read(indexFile(root)).isEmpty()) {
             try {
                 ChecksummedFile.write(indexFile(root), root.toString());
@@ -118,37 +119,55 @@ public record ReplacedData(Path dataDirectory, InstantSource clock) {
 
     /** Returns all entries, the oldest first. */
     public List<KeptEntry> list() throws IOException {
-        LegacyIndex.adopt(this);
+        return list(_ -> true);
+    }
+
+    /** @param scope selects the roots; no other is accessed */
+    List<KeptEntry> list(Predicate<Path> scope) throws IOException {
+        LegacyIndex.adopt(this, scope);
         List<KeptEntry> entries = new ArrayList<>();
-        for (Path directory : directories()) {
+        for (Path directory : directories(scope)) {
             entries.addAll(EntryFiles.list(directory));
         }
         entries.sort(KeptEntry.OLDEST_FIRST);
         return entries;
     }
 
-    /** Returns false if nothing is kept. It reads only the data directory, so no unresponsive share blocks it. */
-    boolean mayHaveData() {
-        return STANDARD_ROOTS.stream()
-                        .anyMatch(row -> Files.exists(row.in(dataDirectory).resolve(DIRECTORY)))
-                || Files.exists(LegacyIndex.in(dataDirectory))
-                || Optional.ofNullable(NodeFile.REPLACED_INDEX
-                                .in(dataDirectory)
-                                .toFile()
-                                .list())
-                        .filter(names -> names.length > 0)
-                        .isPresent();
+    /** Returns false if these roots keep nothing. It reads only the data directory, so no unresponsive share blocks it. */
+    boolean mayHaveData(Predicate<Path> scope) {
+        try {
+            return standardRoots().anyMatch(root -> scope.test(root) && Files.exists(root.resolve(DIRECTORY)))
+                    || Files.exists(LegacyIndex.in(dataDirectory))
+                    || indexedRoots().stream().anyMatch(scope);
+        } catch (IOException _) {
+            return true;
+        }
     }
 
-    /** Returns the existing directories {@code .replaced}. */
-    List<Path> directories() throws IOException {
+    /** Returns true for a root outside the data directory that a network share can block. Does not access the share. */
+    boolean isOnShare(Path root) {
+        return standardRoots().noneMatch(root::equals) && DataMount.OF_HOST.reachesNetwork(root.resolve(DIRECTORY));
+    }
+
+    private Stream<Path> standardRoots() {
+        return STANDARD_ROOTS.stream().map(row -> row.in(dataDirectory));
+    }
+
+    private Set<Path> indexedRoots() throws IOException {
         Set<Path> roots = new TreeSet<>();
-        STANDARD_ROOTS.forEach(row -> roots.add(row.in(dataDirectory)));
         Path index = NodeFile.REPLACED_INDEX.in(dataDirectory);
         for (String name : Directories.names(index)) {
             ChecksummedFile.read(index.resolve(name)).map(Path::of).ifPresent(roots::add);
         }
+        return roots;
+    }
+
+    /** Returns the existing directories {@code .replaced} of the selected roots. */
+    List<Path> directories(Predicate<Path> scope) throws IOException {
+        Set<Path> roots = indexedRoots();
+        standardRoots().forEach(roots::add);
         return roots.stream()
+                .filter(scope)
                 .map(root -> root.resolve(DIRECTORY))
                 .filter(directory -> Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS))
                 .toList();
@@ -161,7 +180,8 @@ public record ReplacedData(Path dataDirectory, InstantSource clock) {
 
     /** Ends the hold on the entry with this path, which may have left the store. */
     public void release(Path entry) throws IOException {
-        if (directories().contains(entry.resolve("..").normalize())) {
+        Path directory = entry.resolve("..").normalize();
+        if (!directories(root -> root.resolve(DIRECTORY).equals(directory)).isEmpty()) {
             Files.deleteIfExists(EntryFiles.holdOf(entry));
             if (!Files.exists(entry, LinkOption.NOFOLLOW_LINKS)) {
                 Files.deleteIfExists(EntryFiles.descriptionOf(entry));
@@ -185,7 +205,8 @@ public record ReplacedData(Path dataDirectory, InstantSource clock) {
             return;
         }
         List<KeptEntry> candidates = new ArrayList<>();
-        for (KeptEntry entry : list()) {
+        boolean isShared = isOnShare(directory);
+        for (KeptEntry entry : list(root -> isShared || !isOnShare(root))) {
             if (mayErase.test(entry)
                     && !isHeld(entry)
                     && KeptLogicalVolume.of(entry, this).isEmpty()
@@ -251,7 +272,7 @@ public record ReplacedData(Path dataDirectory, InstantSource clock) {
 
     /** Completes the erasures that were interrupted, or that other threads have begun. */
     public void completeErasures() throws IOException {
-        for (Path directory : directories()) {
+        for (Path directory : directories(_ -> true)) {
             for (String name : Directories.names(directory)) {
                 if (name.startsWith(ERASING)) {
                     Directories.delete(directory.resolve(name));

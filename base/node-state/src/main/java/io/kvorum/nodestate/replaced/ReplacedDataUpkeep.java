@@ -12,12 +12,15 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Erases the entries of {@link ReplacedData} when their time has ended or their disk needs the space, and reports on them. A process has
- * one. It runs a task only while something is kept. Thread-safe.
+ * one. Local disks and network shares have separate tasks, so that an unresponsive share cannot cause disk pressure. Each runs only while it
+ * has kept data. Thread-safe.
  */
 public final class ReplacedDataUpkeep implements AutoCloseable {
     private static final int MAX_NAMES = 3;
@@ -27,15 +30,22 @@ public final class ReplacedDataUpkeep implements AutoCloseable {
     private static final long STALE_NANOS = Duration.ofMinutes(2).toNanos();
 
     private final ReplacedData store;
-    private final KeptDataMaintenance maintenance;
-    private volatile Duration pause = Duration.ZERO;
-    private @Nullable BackgroundTask task;
-    private boolean isClosed;
+    private final List<Worker> workers;
 
     /** @param thresholds the amounts below which a file system is under pressure */
     public ReplacedDataUpkeep(ReplacedData store, Function<FileSystemUsage, DiskAmount> thresholds) {
+        this(store, store::isOnShare, FileSystemUsage::of, thresholds);
+    }
+
+    ReplacedDataUpkeep(
+            ReplacedData store,
+            Predicate<Path> isOnShare,
+            Function<Path, Optional<FileSystemUsage>> disks,
+            Function<FileSystemUsage, DiskAmount> thresholds) {
         this.store = store;
-        this.maintenance = new KeptDataMaintenance(store, FileSystemUsage::of, thresholds);
+        this.workers = List.of(
+                new Worker("replaced-data", isOnShare.negate(), disks, thresholds),
+                new Worker("replaced-shares", isOnShare, disks, thresholds));
     }
 
     /** Uses the kubelet's default thresholds. */
@@ -57,39 +67,22 @@ public final class ReplacedDataUpkeep implements AutoCloseable {
 
     /** Looks for new entries now. */
     public void wake() {
-        if (store.mayHaveData()) {
-            startOrWake();
-        }
-    }
-
-    private synchronized void startOrWake() {
-        if (task != null) {
-            task.wake();
-        } else if (!isClosed) {
-            task = BackgroundTask.named("replaced-data")
-                    .every(() -> pause)
-                    .deadline(Duration.ofHours(6))
-                    .expecting(IOException.class, UncheckedIOException.class)
-                    .onPlatformThread()
-                    .start(this::step);
-        }
-    }
-
-    private void step() throws IOException {
-        pause = maintenance.step(System.nanoTime());
-        if (maintenance.snapshot().entries().isEmpty() && !store.mayHaveData()) {
-            stop(false);
-        }
+        workers.forEach(Worker::wake);
     }
 
     /** Returns the amount that gives way before the file system of this directory comes under pressure. Does not wait for the task. */
     public DiskAmount erasable(Path directory) {
-        KeptDataMaintenance.Snapshot now = maintenance.snapshot();
-        if (now.erasable().isEmpty() || System.nanoTime() - now.nanos() > STALE_NANOS) {
-            return DiskAmount.NONE;
-        }
         try {
-            return now.erasable().getOrDefault(EntryUsage.device(directory), DiskAmount.NONE);
+            for (Worker worker : workers) {
+                KeptDataMaintenance.Snapshot now = worker.maintenance.snapshot();
+                if (!now.erasable().isEmpty() && System.nanoTime() - now.nanos() <= STALE_NANOS) {
+                    DiskAmount amount = now.erasable().get(EntryUsage.device(directory));
+                    if (amount != null) {
+                        return amount;
+                    }
+                }
+            }
+            return DiskAmount.NONE;
         } catch (IOException _) {
             return DiskAmount.NONE;
         }
@@ -97,7 +90,10 @@ public final class ReplacedDataUpkeep implements AutoCloseable {
 
     List<NodeProblem> problems() {
         List<NodeProblem> problems = new ArrayList<>();
-        List<KeptEntry> entries = maintenance.snapshot().entries();
+        List<KeptEntry> entries = workers.stream()
+                .flatMap(worker -> worker.maintenance.snapshot().entries().stream())
+                .sorted(KeptEntry.OLDEST_FIRST)
+                .toList();
         if (!entries.isEmpty()) {
             problems.add(new NodeProblem(
                             ProblemKind.DELETED_DATA_KEPT,
@@ -134,16 +130,62 @@ public final class ReplacedDataUpkeep implements AutoCloseable {
                 + (subjects.size() > MAX_NAMES ? " and more" : "");
     }
 
-    private synchronized void stop(boolean isFinal) {
-        isClosed |= isFinal;
-        if (task != null) {
-            task.cancel();
-            task = null;
-        }
-    }
-
     @Override
     public void close() {
-        stop(true);
+        workers.forEach(worker -> worker.stop(true));
+    }
+
+    /** The task for some of the roots. */
+    private final class Worker {
+        private final String name;
+        private final Predicate<Path> scope;
+        private final KeptDataMaintenance maintenance;
+        private volatile Duration pause = Duration.ZERO;
+        private @Nullable BackgroundTask task;
+        private boolean isClosed;
+
+        Worker(
+                String name,
+                Predicate<Path> scope,
+                Function<Path, Optional<FileSystemUsage>> disks,
+                Function<FileSystemUsage, DiskAmount> thresholds) {
+            this.name = name;
+            this.scope = scope;
+            this.maintenance = new KeptDataMaintenance(store, scope, disks, thresholds);
+        }
+
+        void wake() {
+            if (store.mayHaveData(scope)) {
+                startOrWake();
+            }
+        }
+
+        private synchronized void startOrWake() {
+            if (task != null) {
+                task.wake();
+            } else if (!isClosed) {
+                task = BackgroundTask.named(name)
+                        .every(() -> pause)
+                        .deadline(Duration.ofHours(6))
+                        .expecting(IOException.class, UncheckedIOException.class)
+                        .onPlatformThread()
+                        .start(this::step);
+            }
+        }
+
+        private void step() throws IOException {
+            pause = maintenance.step(System.nanoTime());
+            if (maintenance.snapshot().entries().isEmpty() && !store.mayHaveData(scope)) {
+                stop(false);
+            }
+        }
+
+        synchronized void stop(boolean isFinal) {
+            isClosed |= isFinal;
+            if (task != null) {
+                task.cancel();
+                task = null;
+            }
+        }
     }
 }

@@ -13,6 +13,9 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +37,7 @@ class KeptDataMaintenanceTest {
         store = new ReplacedData(data, InstantSource.system());
         maintenance = new KeptDataMaintenance(
                 store,
+                _ -> true,
                 _ -> Optional.of(new FileSystemUsage(freeBytes, 1000, freeInodes, 1000)),
                 disk -> DiskAmount.percentOf(disk, 5));
     }
@@ -160,7 +164,7 @@ class KeptDataMaintenanceTest {
             assertThat(after(Duration.ofHours(1))).isNotEmpty();
         }
         assertThat(after(Duration.ofHours(1))).isEmpty();
-        assertThat(store.mayHaveData()).isFalse();
+        assertThat(store.mayHaveData(_ -> true)).isFalse();
         assertThat(new EarlyErasures(store).subjects()).isEmpty();
     }
 
@@ -188,5 +192,44 @@ class KeptDataMaintenanceTest {
 
         withFreeBytes(500);
         assertThat(directory).doesNotExist();
+    }
+
+    @Test
+    void anUnresponsiveShareDoesNotKeepLocalDataFromGivingWay(@TempDir Path share) throws Exception {
+        KeptEntry remote = store.keep(Files.createDirectory(share.resolve("volume")), share, Origin.of(Origin.Kind.DELETED_VOLUME, "a/remote"), "1").orElseThrow();
+        EntryFiles.tryWrite(remote.withUsage(1, 1));
+        KeptEntry older = keep("b/older", 100, 1);
+        KeptEntry newer = keep("c/newer", 100, 1);
+        var isFull = new AtomicBoolean();
+        var relieved = new Semaphore(0);
+        var hangs = new Semaphore(0);
+        var responds = new Semaphore(0);
+        try (var upkeep = new ReplacedDataUpkeep(
+                store,
+                share::equals,
+                path -> {
+                    if (path.startsWith(share)) {
+                        hangs.release();
+                        responds.acquireUninterruptibly();
+                        return Optional.empty();
+                    }
+                    boolean isKept = Files.exists(older.path());
+                    if (!isKept) {
+                        relieved.release();
+                    }
+                    return Optional.of(new FileSystemUsage(isKept && isFull.get() ? 40 : 500, 1000, 500, 1000));
+                },
+                disk -> DiskAmount.percentOf(disk, 5))) {
+            upkeep.wake();
+            assertThat(hangs.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
+
+            isFull.set(true);
+            upkeep.wake();
+
+            assertThat(relieved.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(newer.path()).exists();
+        } finally {
+            responds.release();
+        }
     }
 }

@@ -43,7 +43,7 @@ class ReplacedDataTest {
         assertThat(store.list()).containsExactly(entry);
 
         store.takeBack(entry, root.resolve("again"));
-        new HourCounter(store).sweep(0);
+        new HourCounter(store).sweep(store.directories(_ -> true), 0);
 
         assertThat(root.resolve("again/file")).hasContent("old");
         assertThat(root.resolve(".replaced")).doesNotExist();
@@ -136,7 +136,7 @@ class ReplacedDataTest {
         Path doomed = Files.move(entry.path(), entry.path().resolveSibling(ReplacedData.ERASING + "1"));
         assertThat(store.list()).isEmpty();
 
-        new HourCounter(store).sweep(0);
+        new HourCounter(store).sweep(store.directories(_ -> true), 0);
 
         assertThat(doomed).doesNotExist();
     }
