@@ -75,7 +75,8 @@ record BackupContext(
                 && !volume.volume().isShared()
                 && !node.isEmpty()
                 && site.nodes().stream()
-                        .noneMatch(each -> each.name().equals(node) || each.hostName().equals(node));
+                        .noneMatch(each ->
+                                each.name().equals(node) || each.hostName().equals(node));
     }
 
     /** Returns the volumes of which the target should get new copies. Needs no quorum. */

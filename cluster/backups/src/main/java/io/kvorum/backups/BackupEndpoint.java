@@ -112,7 +112,11 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
                 var results = new TargetResults(context.settings(), name, progress);
                 yield lock.call(
                         progress,
-                        () -> onEach(targets, isDryRun ? results.listingAll() : results, progress, each -> each.prune(request)));
+                        () -> onEach(
+                                targets,
+                                isDryRun ? results.listingAll() : results,
+                                progress,
+                                each -> each.prune(request)));
             }
             case "confirm-token" -> lock.call(progress, () -> confirmToken(progress));
             case "confirm-loss" -> confirmLoss(order(request).claims());

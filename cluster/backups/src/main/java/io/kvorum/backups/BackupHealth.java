@@ -107,7 +107,8 @@ final class BackupHealth {
             return new BackupStatus.Report(status, problems);
         }
         boolean hasOnlyPeers = context.settings().targets().equals(List.of(BackupTarget.PEERS));
-        problems.addAll(missingCopies(copies, hasOnlyPeers ? context.withoutOrphans(BackupTarget.PEERS, volumes) : volumes));
+        problems.addAll(
+                missingCopies(copies, hasOnlyPeers ? context.withoutOrphans(BackupTarget.PEERS, volumes) : volumes));
         return new BackupStatus.Report(status, problems);
     }
 

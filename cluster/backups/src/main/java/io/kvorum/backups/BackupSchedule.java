@@ -170,7 +170,11 @@ final class BackupSchedule implements AutoCloseable {
                             || hasNodeReturned(state, context.site().nodes(), now())
                             || isFromTheFuture(target, state)
                             || SecondCopies.of(context)
-                                    .isDue(target, context.withoutOrphans(target, context.site().volumes()), now()));
+                                    .isDue(
+                                            target,
+                                            context.withoutOrphans(
+                                                    target, context.site().volumes()),
+                                            now()));
         } catch (IOException e) {
             throw new BackupFailed(BackupFailed.describe(e), e);
         }

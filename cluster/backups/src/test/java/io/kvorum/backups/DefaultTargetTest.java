@@ -140,7 +140,8 @@ class DefaultTargetTest implements ObjectSource {
 
         objects.put("nodes", List.of());
         assertThat(context.withoutOrphans(PEERS, volumes)).isEmpty();
-        assertThat(context.withoutOrphans(new BackupTarget("/mnt/usb"), volumes)).hasSize(1);
+        assertThat(context.withoutOrphans(new BackupTarget("/mnt/usb"), volumes))
+                .hasSize(1);
         assertThat(severities(context, ProblemKind.VOLUME_BACKUP_MISSING)).isEmpty();
     }
 

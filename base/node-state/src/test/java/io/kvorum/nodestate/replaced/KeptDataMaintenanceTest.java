@@ -196,7 +196,12 @@ class KeptDataMaintenanceTest {
 
     @Test
     void anUnresponsiveShareDoesNotKeepLocalDataFromGivingWay(@TempDir Path share) throws Exception {
-        KeptEntry remote = store.keep(Files.createDirectory(share.resolve("volume")), share, Origin.of(Origin.Kind.DELETED_VOLUME, "a/remote"), "1").orElseThrow();
+        KeptEntry remote = store.keep(
+                        Files.createDirectory(share.resolve("volume")),
+                        share,
+                        Origin.of(Origin.Kind.DELETED_VOLUME, "a/remote"),
+                        "1")
+                .orElseThrow();
         EntryFiles.tryWrite(remote.withUsage(1, 1));
         KeptEntry older = keep("b/older", 100, 1);
         KeptEntry newer = keep("c/newer", 100, 1);

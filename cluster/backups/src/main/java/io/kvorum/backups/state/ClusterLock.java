@@ -156,7 +156,8 @@ public final class ClusterLock implements AutoCloseable {
         }
     }
 
-    private <T> T renewUntilDone(FutureTask<T> task, BooleanSupplier mustYield) throws InterruptedException, ExecutionException {
+    private <T> T renewUntilDone(FutureTask<T> task, BooleanSupplier mustYield)
+            throws InterruptedException, ExecutionException {
         long renewed = System.nanoTime();
         while (task.isDone() || System.nanoTime() - renewed < GIVE_UP.toNanos()) {
             try {
