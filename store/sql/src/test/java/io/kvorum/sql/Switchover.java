@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -89,6 +90,7 @@ abstract class Switchover {
     }
 
     @Test
+    @Tag("thorough")
     void aLaggingReplicaProvesNothingAndItsPromotionMakesEveryClientRelist() throws Exception {
         write(first, "k/replicated");
         awaitReplication();
