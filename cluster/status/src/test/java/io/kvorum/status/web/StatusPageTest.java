@@ -228,7 +228,8 @@ class StatusPageTest {
 
         assertThat(status.at("/problemDetails/0/action").asString())
                 .isEqualTo(problems.getFirst().action());
-        assertThat(status.toString().contains("marker")).isEqualTo(kind.scope() != ProblemScope.TENANT);
+        boolean namesClaims = kind == ProblemKind.DELETED_DATA_KEPT || kind == ProblemKind.DELETED_DATA_ERASED;
+        assertThat(status.toString().contains("marker")).isEqualTo(kind.scope() != ProblemScope.TENANT && !namesClaims);
     }
 
     private String code() throws IOException {
