@@ -10,6 +10,7 @@ import io.kvorum.backups.restore.KeptPlanner;
 import io.kvorum.backups.restore.RestoreOrder;
 import io.kvorum.backups.restore.RestorePlanner;
 import io.kvorum.backups.restore.RestoreRequest;
+import io.kvorum.backups.restore.RestoreSources;
 import io.kvorum.backups.restore.Restores;
 import io.kvorum.backups.state.ClusterLock;
 import io.kvorum.backups.state.ConfirmedLosses;
@@ -214,18 +215,18 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
         }
         RestorePlanner.Plan plan;
         try (var opened = new ShutdownStack()) {
-            List<CopySelector.Target> sources = new ArrayList<>();
+            var sources = new RestoreSources(progress);
             for (BackupTarget target : KeptVolume.isId(order.backup()) ? List.<BackupTarget>of() : targets) {
                 try {
                     BackupCatalogue catalogue = opened.started("backup target", context.open(target));
                     catalogue.problems().forEach(progress);
                     sources.add(CopySelector.Target.of(catalogue, context.history(catalogue)));
                 } catch (IOException | RuntimeException e) { // Another target may have the data.
-                    progress.accept("skipping %s: %s".formatted(target, BackupFailed.describe(e)));
+                    sources.skip(target, e);
                 }
             }
-            if (sources.isEmpty() && order.claims().isEmpty()) {
-                throw new BackupFailed("no backup target is available");
+            if (order.claims().isEmpty()) {
+                sources.requireAny();
             }
             plan = new RestorePlanner(
                             order, sources, context.site(), context.server().api(), keptPlanner)

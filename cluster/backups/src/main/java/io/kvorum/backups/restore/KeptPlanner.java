@@ -104,8 +104,8 @@ public final class KeptPlanner {
             }
         } else {
             destination = VolumeObjects.newVolume(entry.source(), wanted, existing);
-            if (existing.isEmpty() && (!wanted.equals(claim) || objects.hasNamespace(destination))) {
-                objects.checkClaimCreation(destination);
+            if (existing.isEmpty()) {
+                objects.checkClaimCreation(destination, claim);
             }
         }
         return RestoreRequest.of(

@@ -22,7 +22,7 @@ public final class RestorePlanner {
     public record Plan(List<RestoreRequest> requests, List<String> problems, List<String> notes) {}
 
     private final RestoreOrder order;
-    private final List<CopySelector.Target> targets;
+    private final RestoreSources sources;
     private final Plan plan = new Plan(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     /** The new node for the volumes of an absent one. They stay together, because a pod may use several. */
     private final Map<String, String> successors = new HashMap<>();
@@ -32,14 +32,10 @@ public final class RestorePlanner {
     private final KeptPlanner kept;
 
     public RestorePlanner(
-            RestoreOrder order,
-            List<CopySelector.Target> targets,
-            SiteInventory site,
-            ClusterApi api,
-            KeptPlanner kept) {
+            RestoreOrder order, RestoreSources sources, SiteInventory site, ClusterApi api, KeptPlanner kept) {
         this.kept = kept;
         this.order = order;
-        this.targets = targets;
+        this.sources = sources;
         this.site = site;
         this.objects = new VolumeObjects(api);
     }
@@ -77,7 +73,7 @@ public final class RestorePlanner {
             plan.requests()
                     .add(intoExisting(
                             new RestoreRequest.Source(
-                                    targets.getFirst().target().text(), "", "", Instant.EPOCH, "", 0),
+                                    sources.available().getFirst().target().text(), "", "", Instant.EPOCH, "", 0),
                             volume));
         } else {
             plan.problems().add(missing(volume.volume().claimKey()));
@@ -102,7 +98,7 @@ public final class RestorePlanner {
             LocalVolume created =
                     withOrigin(VolumeObjects.newVolume(found.saved().source(), wanted, existing), found);
             if (existing.isEmpty()) {
-                objects.checkClaimCreation(created);
+                objects.checkClaimCreation(created, claim);
             }
             return RestoreRequest.of(
                     found.source(),
@@ -171,11 +167,10 @@ public final class RestorePlanner {
     }
 
     private Optional<CopySelector.Copy> select(Predicate<SavedVolume> matches) throws IOException {
-        return new CopySelector(targets, order.backup(), plan.notes()::add).select(matches);
+        return new CopySelector(sources.available(), order.backup(), plan.notes()::add).select(matches);
     }
 
     private String missing(String claim) {
-        return "no reachable backup%s has data of %s; see k3s backup list"
-                .formatted(order.backup().isEmpty() ? "" : " named " + order.backup(), claim);
+        return sources.missing(claim, order.backup());
     }
 }

@@ -4,6 +4,7 @@ import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.replication.VolumePaths;
+import io.kvorum.restic.BackupFailed;
 import io.kvorum.supervisor.ClusterApi;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,12 +65,21 @@ record VolumeObjects(ClusterApi api) {
         return api.find(VOLUMES + "/" + volume.volume().name()).isPresent();
     }
 
-    /** Fails before the download if the namespace is missing or a quota is exceeded. */
-    void checkClaimCreation(LocalVolume volume) throws IOException {
-        api.create(collection(volume.volume().namespace(), "persistentvolumeclaims?dryRun=All"), claim(volume));
+    /**
+     * Fails before the download if a quota is exceeded, or if the namespace of a copy is missing, which may be a typing error.
+     *
+     * @param original the claim whose data the volume gets
+     */
+    void checkClaimCreation(LocalVolume volume, String original) throws IOException {
+        String namespace = volume.volume().namespace();
+        if (hasNamespace(volume)) {
+            api.create(collection(namespace, "persistentvolumeclaims?dryRun=All"), claim(volume));
+        } else if (!volume.volume().claimKey().equals(original)) {
+            throw new BackupFailed("--to-claim: the namespace %s does not exist; create it first".formatted(namespace));
+        }
     }
 
-    boolean hasNamespace(LocalVolume volume) throws IOException {
+    private boolean hasNamespace(LocalVolume volume) throws IOException {
         return api.find(NAMESPACES + "/" + volume.volume().namespace()).isPresent();
     }
 
