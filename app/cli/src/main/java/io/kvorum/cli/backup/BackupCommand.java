@@ -169,7 +169,7 @@ public final class BackupCommand extends CommandGroup {
     }
 
     /** Prints a line for each volume that has a backup outside the cluster. The uninstall script reads them. */
-    @Command(name = "external-copies", hidden = true)
+    @Command(name = "external-copies", mixinStandardHelpOptions = true, hidden = true)
     static final class ExternalCopies implements Callable<Integer> {
         @Spec
         private CommandSpec spec;
