@@ -1,5 +1,6 @@
 package io.kvorum.backups;
 
+import io.kvorum.backups.kept.KeptVolume;
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.NodeJobs;
 import io.kvorum.backups.node.SiteInventory;
@@ -10,8 +11,10 @@ import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.repository.RepositorySetup;
 import io.kvorum.backups.restore.RestoreQueue;
+import io.kvorum.backups.restore.RestoreRequest;
 import io.kvorum.backups.state.ConfirmedLosses;
 import io.kvorum.backups.state.Placements;
+import io.kvorum.backups.state.RestoredLosses;
 import io.kvorum.backups.state.TargetState;
 import io.kvorum.backups.state.WriterRecord;
 import io.kvorum.backups.storage.BackupTarget;
@@ -57,15 +60,42 @@ record BackupContext(
         catalogue.prepare(location, setup, history, server.clusterId(), server.now());
     }
 
-    /** Returns the losses in any target that the operator has not confirmed. Needs no quorum. */
+    /** Returns the losses in any target that the operator has neither restored nor confirmed. Needs no quorum. */
     List<DataLoss> openLosses() {
         List<DataLoss> all = settings.targets().stream()
-                .flatMap(target -> state(target).peek().losses().stream())
+                .map(target -> state(target).peek())
+                .filter(state -> !state.losses().isEmpty())
+                .flatMap(state -> {
+                    RestoredLosses restored = RestoredLosses.in(server.store()).peek();
+                    return state.losses().stream().filter(loss -> !restored.hasEnded(loss, state.savedAt()));
+                })
                 .toList();
         List<String> confirmed = all.isEmpty()
                 ? List.of()
                 : ConfirmedLosses.in(server.store()).peek().ids();
         return all.stream().filter(loss -> !confirmed.contains(loss.id())).toList();
+    }
+
+    /** Stops reporting the losses whose data these requests have brought back. */
+    void endLosses(List<RestoreRequest> requests) {
+        List<DataLoss> ended = settings.targets().stream()
+                .flatMap(target -> state(target).read().losses().stream())
+                .filter(loss -> requests.stream().anyMatch(request -> hasRestored(request, loss)))
+                .toList();
+        if (!ended.isEmpty()) {
+            RestoredLosses.in(server.store()).update(restored -> restored.with(ended, server.now()));
+        }
+    }
+
+    private static boolean hasRestored(RestoreRequest request, DataLoss loss) {
+        // Kept data does not always record its origin.
+        boolean isSameData = KeptVolume.isId(request.source().backup())
+                || request.destination().origin().equals(loss.origin());
+        return request.stage() == RestoreRequest.Stage.CLEAN_UP
+                && request.error().isEmpty()
+                && request.claim().equals(loss.claim())
+                && isSameData
+                && loss.isMadeUpBy(request.source().bytes());
     }
 
     /** Returns true if the default target cannot save the volume because its Node was deleted. That is no failure. Needs no quorum. */

@@ -240,14 +240,7 @@ record BackupEndpoint(BackupContext context, ClusterLock lock, Restores restores
             Restores.Outcome outcome = restores.run(requests, progress);
             plan.problems().addAll(outcome.problems());
             requests = outcome.requests();
-            for (RestoreRequest done : outcome.problems().isEmpty() ? requests : List.<RestoreRequest>of()) {
-                context.settings()
-                        .targets()
-                        .forEach(target -> context.state(target)
-                                .update(state -> state.withoutLosses(loss -> loss.claim()
-                                                .equals(done.claim())
-                                        && loss.backup().equals(done.source().backup()))));
-            }
+            context.endLosses(requests);
         }
         return result(
                 "restores", requests.stream().map(RestoreRequest::describe).toList(), plan.problems());

@@ -12,6 +12,7 @@ import io.kvorum.backups.repository.BackupRetention;
 import io.kvorum.backups.repository.DataLoss;
 import io.kvorum.backups.repository.RepositorySetup;
 import io.kvorum.backups.repository.SavedVolume;
+import io.kvorum.backups.restore.RestoreRequest;
 import io.kvorum.backups.state.TargetState;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.backups.storage.BandwidthLimit;
@@ -22,6 +23,7 @@ import io.kvorum.inmemory.InMemoryStore;
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.release.ReleaseWindow;
+import io.kvorum.restic.job.NodeJob;
 import io.kvorum.restic.job.VolumeResult;
 import io.kvorum.snapshots.SnapshotSettings;
 import io.kvorum.status.workload.ObjectSource;
@@ -123,6 +125,44 @@ class DefaultTargetTest implements ObjectSource {
         assertThat(context.protects(PEERS, loss)).isFalse();
         assertThat(context.protects(new BackupTarget("/mnt/usb"), loss)).isTrue();
         assertThat(severities(context, ProblemKind.VOLUME_DATA_LOST)).containsExactly(HealthProblem.Severity.ADVICE);
+    }
+
+    @Test
+    void aRestoreEndsTheReportOfALossUntilALaterBackupLacksTheData(@TempDir Path directory) {
+        BackupContext context = context(directory);
+        SavedVolume full = Samples.frozen("a")
+                .with(new VolumeResult("a", "c".repeat(64), VolumeResult.FROZEN, 1 << 20, 0, "", null, ""));
+        BackupHistory history = BackupHistory.of(
+                List.of(Samples.backup(3, 3, Samples.frozen("a")), Samples.backup(2, 2, full)), "", "", NOW);
+
+        for (String source : List.of("b2", "b1", "kept.0123456789")) {
+            now = now.plusSeconds(60);
+            context.state(PEERS).update(state -> state.saved(now, Map.of()).with(history));
+            now = now.plusSeconds(60);
+            context.endLosses(List.of(
+                    restore("a", "b3", 1, ""),
+                    restore("a", source, 1 << 20, "failed"),
+                    restore("b", source, 1 << 20, "")));
+            assertThat(context.openLosses()).hasSize(1);
+
+            context.endLosses(List.of(restore("a", source, 1 << 20, "")));
+            // A restore test or a prune reads the history again.
+            context.state(PEERS).update(state -> state.with(history));
+            assertThat(context.openLosses()).as(source).isEmpty();
+        }
+    }
+
+    private static RestoreRequest restore(String claim, String source, long bytes, String error) {
+        return new RestoreRequest(
+                "id",
+                new RestoreRequest.Source("peers", source, claim, NOW, VolumeResult.FROZEN, bytes),
+                Samples.volume(claim),
+                "h1",
+                new RestoreRequest.Options(NodeJob.Existing.REPLACE, false, false, false, false),
+                RestoreRequest.Stage.CLEAN_UP,
+                error,
+                List.of(),
+                VolumeResult.REPLACED);
     }
 
     @Test

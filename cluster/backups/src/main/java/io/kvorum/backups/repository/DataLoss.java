@@ -29,6 +29,11 @@ public record DataLoss(Kind kind, String claim, String origin, String backup, lo
         return noticed != 0 && now.getEpochSecond() - noticed >= GRACE_PERIOD.toSeconds();
     }
 
+    /** Returns true if a volume of this size has not shrunk sharply since the last copy. */
+    public boolean isMadeUpBy(long size) {
+        return !DataLosses.hasShrunk(bytes, size);
+    }
+
     public String describe() {
         return "%s %s (its last copy, of %d KiB, is in %s)"
                 .formatted(

@@ -77,7 +77,7 @@ final class DataLosses {
         Optional<SavedVolume> now = backup.volumeOf(loss.claim());
         boolean isBack = now.filter(volume -> volume.hasData()
                         && volume.source().origin().equals(loss.origin())
-                        && !hasShrunk(loss.bytes(), volume.result().bytes()))
+                        && loss.isMadeUpBy(volume.result().bytes()))
                 .isPresent();
         DataLoss.Kind kind =
                 loss.kind() == DataLoss.Kind.VANISHED && now.isPresent() ? DataLoss.Kind.REPLACED : loss.kind();
@@ -87,7 +87,7 @@ final class DataLosses {
                 : Optional.of(new DataLoss(kind, loss.claim(), loss.origin(), loss.backup(), loss.bytes(), noticed));
     }
 
-    private static boolean hasShrunk(long before, long now) {
+    static boolean hasShrunk(long before, long now) {
         return (before >= MIN_BYTES && now <= before / 4)
                 || (now <= EMPTY_DIRECTORY_BYTES && before > EMPTY_DIRECTORY_BYTES);
     }

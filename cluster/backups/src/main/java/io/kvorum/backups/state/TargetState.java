@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -105,21 +104,6 @@ public record TargetState(
                                 .formatted(rival.name(), rival.writer().describe()))
                         .orElse(""),
                 history.losses().stream().limit(MAX_LOSSES).toList());
-    }
-
-    /** Stops reporting the losses of a claim that was restored. The next backup decides again. */
-    public TargetState withoutLosses(Predicate<DataLoss> isRestored) {
-        return new TargetState(
-                slot,
-                savedAt,
-                backup,
-                test,
-                mark,
-                volumes,
-                damaged,
-                sequence,
-                otherWriter,
-                losses.stream().filter(isRestored.negate()).toList());
     }
 
     public TargetState tested(Instant now, List<String> problems) {
