@@ -43,7 +43,7 @@ final class GroupBackup {
         Map<String, VolumeResult> all = new LinkedHashMap<>();
         new TimeShares<List<NodeJob.Item>>(limit, System::nanoTime)
                 .run(context.groups(), group -> group.getFirst().volume().namespace(), (group, deadline) -> {
-                    List<VolumeResult> results = new GroupBackup(context, group, start).saveOrFail(deadline);
+                    List<VolumeResult> results = new GroupBackup(context, group, start).run(deadline);
                     // A second attempt that fails must not hide the live copy of the first.
                     results.forEach(result -> all.merge(
                             result.volume(),
@@ -54,6 +54,12 @@ final class GroupBackup {
                             .toList());
                 });
         return List.copyOf(all.values());
+    }
+
+    private List<VolumeResult> run(Runnable deadline) throws InterruptedException {
+        List<VolumeResult> results = new ArrayList<>(saveOrFail(deadline));
+        volumes.forEach(volume -> results.replaceAll(volume::confirmed));
+        return results;
     }
 
     private List<VolumeResult> saveOrFail(Runnable deadline) throws InterruptedException {

@@ -31,6 +31,7 @@ final class VolumePasses {
     private final NodeJob.Item item;
     private final Restic restic;
     private final Path directory;
+    private final SavedDirectory original;
     private final Path marker;
     private final DataPosition position;
     private final Runnable deadline;
@@ -49,6 +50,7 @@ final class VolumePasses {
         if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             throw new BackupFailed("the directory %s does not exist".formatted(directory));
         }
+        this.original = SavedDirectory.of(directory);
         this.position = context.position(item).advance();
     }
 
@@ -137,6 +139,11 @@ final class VolumePasses {
 
     NodeJob.Item item() {
         return item;
+    }
+
+    /** See {@link SavedDirectory#confirmed}. Returns the result of another volume unchanged. */
+    VolumeResult confirmed(VolumeResult result) {
+        return result.volume().equals(item.volume().name()) ? original.confirmed(result) : result;
     }
 
     VolumeResult result(String snapshot, String consistency, Duration freeze) {
