@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -60,8 +61,8 @@ public final class BackupPruner {
             throws IOException, InterruptedException {
         List<BackupManifest> expired = List.copyOf(backups.keySet());
         for (Map.Entry<BackupManifest, Grounds> backup : backups.entrySet()) {
-            progress.accept("deleting " + backup.getKey().name());
             catalogue.forget(backup.getKey(), backup.getValue());
+            progressLine(backup.getKey(), catalogue.backups()).ifPresent(progress);
         }
         Map<String, List<SavedVolume>> kept = byRepository(catalogue.backups());
         Map<String, List<SavedVolume>> dropped = byRepository(expired);
@@ -91,6 +92,13 @@ public final class BackupPruner {
             }
         }
         return problems;
+    }
+
+    /** Returns empty for a backup that remains in a rewritten form. */
+    static Optional<String> progressLine(BackupManifest forgotten, List<BackupManifest> remaining) {
+        boolean remains = remaining.stream()
+                .anyMatch(each -> each.name().equals(forgotten.name()) && each.sequence() == forgotten.sequence());
+        return remains ? Optional.empty() : Optional.of("deleting " + forgotten.name());
     }
 
     private void clean(Repository place, List<SavedVolume> kept, List<SavedVolume> dropped, boolean isThorough)
