@@ -50,6 +50,9 @@ record SecondCopies(List<Target> targets, Map<String, String> hosts, Set<String>
         SAME_DEVICE(
                 "These volumes have no copy on another device, because their backups are on their own disk: %s.",
                 "Add or start another server, or set backup-target to another disk or a bucket; see docs/operating/backups.md."),
+        NO_PEER(
+                "These volumes have no copy on another device, and no other server can store one: %s.",
+                "Add or start another server, or set backup-target to another disk or a bucket; see docs/operating/backups.md. Until then, their backups go to their own server."),
         PENDING(
                 "These volumes wait for their first copy on another device: %s.",
                 "It starts within minutes, or when all nodes are upgraded; `k3s backup save` starts it at once."),
@@ -156,10 +159,15 @@ record SecondCopies(List<Target> targets, Map<String, String> hosts, Set<String>
         boolean mayGetOne = isScheduled
                 && targets.stream()
                         .anyMatch(each -> each.target().isPeers()
-                                ? (hasOtherServer(volume) && misses == 0) || !same.contains(each)
+                                ? hasOtherServer(volume) && (misses == 0 || !same.contains(each))
                                 : !same.contains(each));
         if (mayGetOne) {
             return new Gap(Reason.PENDING, "", false);
+        }
+        if (isScheduled
+                && same.isEmpty()
+                && targets.stream().anyMatch(each -> each.target().isPeers())) {
+            return new Gap(Reason.NO_PEER, "", false);
         }
         return same.isEmpty() ? new Gap(Reason.OFF, "", false) : new Gap(Reason.SAME_DEVICE, "", misses >= PERSISTENT);
     }

@@ -44,6 +44,16 @@ class SecondCopiesTest {
     }
 
     @Test
+    void aSingleServerPromisesACopyOnlyWithAnotherTarget() {
+        SecondCopies.Target peers = peers(TargetState.INITIAL, Placements.NONE);
+        var disk = new SecondCopies.Target(USB, TargetState.INITIAL, Placements.NONE, true);
+
+        assertThat(problems(site(Set.of("h1"), peers))).containsExactly("no-peer ADVICE");
+        assertThat(isDue(site(Set.of("h1"), peers), LATER)).isTrue();
+        assertThat(problems(site(Set.of("h1"), peers, disk))).containsExactly("pending ADVICE");
+    }
+
+    @Test
     void theCopyMovesToANewServer() {
         SecondCopies copies =
                 site(Set.of("h1", "h2"), stored(BackupTarget.PEERS, new Placement("h1", "h1", "first", false, 0)));

@@ -22,7 +22,8 @@ public record RestoredLosses(List<Entry> entries) {
     }
 
     public RestoredLosses with(List<DataLoss> losses, Instant now) {
-        return new RestoredLosses(Stream.concat(losses.stream().map(loss -> new Entry(loss.id(), now)), entries.stream())
+        return new RestoredLosses(Stream.concat(
+                        losses.stream().map(loss -> new Entry(loss.id(), now)), entries.stream())
                 .distinct()
                 .limit(MAX_ENTRIES)
                 .toList());
