@@ -2,28 +2,25 @@ package io.kvorum.localpath;
 
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.kvorum.client.Json;
 import io.kvorum.client.informer.Informer;
+import io.kvorum.client.volume.ClaimMetadata;
 import io.kvorum.client.volume.KeptVolumes;
 import io.kvorum.client.volume.VolumeMatch;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Remembers the last state of deleted claims until their volumes are deleted. Beyond its limit, it forgets the oldest. Thread-safe. */
 final class DeletedClaims {
     private static final int MAX_CLAIMS = 1000;
-    private static final int MAX_LABEL_CHARS = 1000;
 
-    /** @param labels a JSON object */
-    record LastState(boolean optsOut, String labels) {
+    /** The labels and annotations are JSON objects. */
+    record LastState(boolean optsOut, String labels, String annotations) {
         static LastState of(PersistentVolumeClaim claim) {
-            ObjectNode labels = Json.object();
-            claim.getMetadata().getLabels().forEach(labels::put);
             return new LastState(
                     KeptVolumes.optsOut(claim),
-                    labels.toString().length() > MAX_LABEL_CHARS ? "{}" : labels.toString());
+                    ClaimMetadata.labelsAsJson(claim),
+                    ClaimMetadata.annotationsAsJson(claim));
         }
     }
 

@@ -63,10 +63,12 @@ final class NodeDirectories {
                     volume,
                     node,
                     place,
-                    "&leave=%b&labels=%s"
+                    "&leave=%b&labels=%s&annotations=%s"
                             .formatted(
                                     hasScript,
                                     encoded(claim.map(DeletedClaims.LastState::labels)
+                                            .orElse("{}")),
+                                    encoded(claim.map(DeletedClaims.LastState::annotations)
                                             .orElse("{}"))));
         }
         if (hasScript) {

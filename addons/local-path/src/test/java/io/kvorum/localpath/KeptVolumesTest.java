@@ -46,8 +46,9 @@ class KeptVolumesTest {
 
     @Test
     void theNodeGetsWhatARestoreNeeds() {
-        QueryParameters query = delete(api.create(claim(Map.of())));
+        QueryParameters query = delete(api.create(claim(Map.of("meta.helm.sh/release-name", "shop"))));
 
+        assertThat(query.first("annotations")).contains("{\"meta.helm.sh/release-name\":\"shop\"}");
         assertThat(query.first("erase")).isEmpty();
         assertThat(query.first("claim")).contains("default/data");
         assertThat(query.first("labels")).contains("{\"app\":\"till\"}");

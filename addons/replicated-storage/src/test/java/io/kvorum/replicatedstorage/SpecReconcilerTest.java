@@ -48,7 +48,8 @@ class SpecReconcilerTest {
 
     @ParameterizedTest
     @CsvSource({"true, false", "false, true"})
-    void theVolumeFollowsItsClaimsChoiceOfBeingKept(boolean atCreation, boolean later) throws InterruptedException {
+    void theVolumeFollowsItsClaimsMetadataAndChoiceOfBeingKept(boolean atCreation, boolean later)
+            throws InterruptedException {
         api.create(new NamespaceBuilder()
                 .withNewMetadata()
                 .withName("shop")
@@ -65,15 +66,20 @@ class SpecReconcilerTest {
                 .endMetadata()
                 .build());
         assertThat(KeptVolumes.isKept(volume, Optional.empty())).isEqualTo(atCreation);
-        claim.getMetadata().setAnnotations(Map.of(KeptVolumes.KEEP, Boolean.toString(later)));
+        claim.getMetadata().setAnnotations(Map.of(KeptVolumes.KEEP, Boolean.toString(later), "owner", "shop"));
+        claim.getMetadata().setLabels(Map.of("app", "till"));
         api.update(claim);
         assertThat(informers.start(Duration.ofSeconds(30))).isTrue();
 
         new SpecReconciler(context, () -> new CopyFailover(context, new Random(1), () -> 0), InstantSource.system())
                 .reconcile(VOLUME);
 
-        assertThat(KeptVolumes.isKept(api.find(PersistentVolume.class, VOLUME).orElseThrow(), Optional.empty()))
-                .isEqualTo(later);
+        PersistentVolume following = api.find(PersistentVolume.class, VOLUME).orElseThrow();
+        assertThat(KeptVolumes.isKept(following, Optional.empty())).isEqualTo(later);
+        assertThat(following.getMetadata().getAnnotations())
+                .containsEntry(KeptVolumes.CLAIM_LABELS, "{\"app\":\"till\"}")
+                .containsEntry(KeptVolumes.CLAIM_ANNOTATIONS, "{\"owner\":\"shop\"}");
+        assertThat(KeptVolumes.following(following, claim)).isSameAs(following);
     }
 
     private static PersistentVolumeClaim claim(boolean isKept) {

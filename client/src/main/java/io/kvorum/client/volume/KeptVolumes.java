@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.kvorum.client.Json;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -18,6 +19,12 @@ public final class KeptVolumes {
 
     /** The StorageClass parameter that sets {@link #KEEP} on new volumes. */
     public static final String PARAMETER = "keepDeleted";
+
+    /** On a replicated volume: the labels that {@link ClaimMetadata} selects, as a JSON object. */
+    public static final String CLAIM_LABELS = "kvorum.io/claim-labels";
+
+    /** On a replicated volume: the annotations that {@link ClaimMetadata} selects, as a JSON object. */
+    public static final String CLAIM_ANNOTATIONS = "kvorum.io/claim-annotations";
 
     /** On a volume: its claim had opted out when it was provisioned. It counts only if the claim's last state is unknown. */
     private static final String CLAIM_OPTED_OUT = "kvorum.io/claim-opted-out-of-keeping";
@@ -35,17 +42,21 @@ public final class KeptVolumes {
         return optsOut(claim) ? Map.of(CLAIM_OPTED_OUT, "true") : Map.of();
     }
 
-    /** Returns the volume with its claim's current choice, for a provisioner that does not see the claim's last state. */
+    /** Returns the volume with its claim's current choice and metadata, for a provisioner that does not see the claim's last state. */
     public static PersistentVolume following(PersistentVolume volume, PersistentVolumeClaim claim) {
-        if (optsOut(claim) == VolumeAnnotations.of(volume, CLAIM_OPTED_OUT).isPresent()) {
-            return volume;
-        }
-        var metadata = new PersistentVolumeBuilder(volume).editMetadata();
-        return (optsOut(claim)
-                        ? metadata.addToAnnotations(CLAIM_OPTED_OUT, "true")
-                        : metadata.removeFromAnnotations(CLAIM_OPTED_OUT))
-                .endMetadata()
-                .build();
+        Map<String, String> annotations = new TreeMap<>(volume.getMetadata().getAnnotations());
+        annotations.compute(CLAIM_OPTED_OUT, (_, _) -> optsOut(claim) ? "true" : null);
+        annotations.put(CLAIM_LABELS, ClaimMetadata.labelsAsJson(claim));
+        annotations.put(CLAIM_ANNOTATIONS, ClaimMetadata.annotationsAsJson(claim));
+        annotations.remove(CLAIM_LABELS, "{}");
+        annotations.remove(CLAIM_ANNOTATIONS, "{}");
+        return annotations.equals(volume.getMetadata().getAnnotations())
+                ? volume
+                : new PersistentVolumeBuilder(volume)
+                        .editMetadata()
+                        .withAnnotations(annotations)
+                        .endMetadata()
+                        .build();
     }
 
     /** Decides for a PersistentVolume as JSON. */

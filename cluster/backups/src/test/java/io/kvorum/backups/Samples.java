@@ -21,6 +21,7 @@ final class Samples {
                 "h1",
                 "{}",
                 Map.of(),
+                Map.of(),
                 false,
                 NOW);
     }

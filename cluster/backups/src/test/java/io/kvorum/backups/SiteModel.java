@@ -277,6 +277,7 @@ final class SiteModel {
                 host,
                 "{}",
                 Map.of(),
+                Map.of(),
                 false,
                 now.plusSeconds(counter));
     }

@@ -3,6 +3,7 @@ package io.kvorum.drbd;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.kvorum.client.Json;
 import io.kvorum.client.volume.KeptVolumes;
+import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.nodestate.replaced.Origin;
 import io.kvorum.replication.ReplicatedVolume;
 import java.util.Map;
@@ -32,7 +33,13 @@ record CopyOrigin(String volume, @Nullable String description) {
     /** @param isComplete true for the copy of a deleted volume that has all its writes */
     Origin ofCopy(boolean isComplete) {
         Map<String, String> details = new TreeMap<>(Map.of(Origin.IMAGE, BackingStorage.DATA));
-        object().ifPresent(object -> details.put(Origin.VOLUME, KeptVolumes.describe(object)));
+        object().ifPresent(object -> {
+            details.put(Origin.VOLUME, KeptVolumes.describe(object));
+            VolumeAnnotations.of(object, KeptVolumes.CLAIM_LABELS)
+                    .ifPresent(json -> details.put(Origin.CLAIM_LABELS, json));
+            VolumeAnnotations.of(object, KeptVolumes.CLAIM_ANNOTATIONS)
+                    .ifPresent(json -> details.put(Origin.CLAIM_ANNOTATIONS, json));
+        });
         if (!isComplete) {
             details.put(Origin.OUTDATED, "true");
         }

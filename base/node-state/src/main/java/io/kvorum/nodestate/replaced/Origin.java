@@ -21,6 +21,9 @@ public record Origin(Kind kind, String subject, Map<String, String> details) {
     /** A detail of volumes: the labels of the claim, as a JSON object. */
     public static final String CLAIM_LABELS = "claimLabels";
 
+    /** A detail of volumes: the annotations by which the claim's owner recognizes it, as a JSON object. */
+    public static final String CLAIM_ANNOTATIONS = "claimAnnotations";
+
     /** A detail of volumes: {@code true} if its files are hard links, which a teardown script may have archived too. */
     public static final String LINKED = "linked";
 

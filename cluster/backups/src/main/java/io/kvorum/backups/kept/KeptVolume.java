@@ -1,6 +1,7 @@
 package io.kvorum.backups.kept;
 
 import io.kvorum.backups.node.LocalVolume;
+import io.kvorum.client.volume.ClaimMetadata;
 import io.kvorum.client.volume.KeptVolumes;
 import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.model.Sha256;
@@ -84,16 +85,26 @@ public record KeptVolume(String id, String node, boolean isTrusted, KeptItem ite
                 require(spec, LocalVolume.HOST_NAME, node);
             }
         }
-        Map<String, String> labels = new TreeMap<>();
-        JsonMapper.shared()
-                .readTree(item.origin().detail(Origin.CLAIM_LABELS))
-                .forEachEntry((key, value) -> labels.put(key, value.asString("")));
         return new KeptVolume(
                 id,
                 node,
                 isTrusted,
                 item,
-                LocalVolume.of(object).orElseThrow().withClaim(labels, false).on(node));
+                LocalVolume.of(object)
+                        .orElseThrow()
+                        .withClaim(
+                                strings(item, Origin.CLAIM_LABELS),
+                                ClaimMetadata.annotations(strings(item, Origin.CLAIM_ANNOTATIONS)),
+                                false)
+                        .on(node));
+    }
+
+    private static Map<String, String> strings(KeptItem item, String detail) {
+        Map<String, String> entries = new TreeMap<>();
+        JsonMapper.shared()
+                .readTree(item.origin().detail(detail))
+                .forEachEntry((key, value) -> entries.put(key, value.asString("")));
+        return entries;
     }
 
     /** The defaults are for data without a description, such as the data that a restore has replaced. */

@@ -1,5 +1,6 @@
 package io.kvorum.backups.node;
 
+import io.kvorum.client.volume.ClaimMetadata;
 import io.kvorum.client.volume.VolumeAnnotations;
 import io.kvorum.model.Quantity;
 import io.kvorum.replication.ReplicatedVolume;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -18,6 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
  * A local-path volume, a static one that has opted in, or a replicated one on its owner's node. It is part of the manifest's format.
  *
  * @param object the PersistentVolume as JSON, without the fields that the API server sets
+ * @param claimAnnotations see {@link ClaimMetadata}; missing in the manifests of release 1.1
  * @param excluded true if its claim opts out of backups
  */
 public record LocalVolume(
@@ -25,6 +28,7 @@ public record LocalVolume(
         String node,
         String object,
         Map<String, String> claimLabels,
+        Map<String, String> claimAnnotations,
         boolean excluded,
         Instant created) {
     public static final String NODE = "local.path.provisioner/selected-node";
@@ -32,6 +36,10 @@ public record LocalVolume(
 
     /** With {@code false} on a claim, or {@code true} on a static volume. */
     public static final String BACKUP = "kvorum.io/backup";
+
+    public LocalVolume {
+        claimAnnotations = Objects.requireNonNullElse(claimAnnotations, Map.of());
+    }
 
     /** Returns empty for another provisioner's volume, and for one that is about to be deleted. */
     public static Optional<LocalVolume> of(JsonNode object) {
@@ -82,7 +90,7 @@ public record LocalVolume(
                 .map(Instant::parse)
                 .orElse(Instant.EPOCH);
         return Optional.of(new LocalVolume(
-                volume, node, forCreation(object, "PersistentVolume").toString(), Map.of(), false, created));
+                volume, node, forCreation(object, "PersistentVolume").toString(), Map.of(), Map.of(), false, created));
     }
 
     /** Returns a copy of an object of the core API group that can be created again. */
@@ -113,18 +121,18 @@ public record LocalVolume(
         changed.withObject("/metadata/annotations").put(VolumeAnnotations.DATA_ORIGIN, origin);
         return origin.equals(origin())
                 ? this
-                : new LocalVolume(volume, node, changed.toString(), claimLabels, excluded, created);
+                : new LocalVolume(volume, node, changed.toString(), claimLabels, claimAnnotations, excluded, created);
     }
 
     public ObjectNode json() {
         return (ObjectNode) JsonMapper.shared().readTree(object);
     }
 
-    public LocalVolume withClaim(Map<String, String> labels, boolean isExcluded) {
-        return new LocalVolume(volume, node, object, labels, isExcluded, created);
+    public LocalVolume withClaim(Map<String, String> labels, Map<String, String> annotations, boolean isExcluded) {
+        return new LocalVolume(volume, node, object, labels, annotations, isExcluded, created);
     }
 
     public LocalVolume on(String other) {
-        return new LocalVolume(volume, other, object, claimLabels, excluded, created);
+        return new LocalVolume(volume, other, object, claimLabels, claimAnnotations, excluded, created);
     }
 }

@@ -3,6 +3,7 @@ package io.kvorum.backups.node;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.kvorum.client.Json;
 import io.kvorum.client.objects.TrustedPlacement;
+import io.kvorum.client.volume.ClaimMetadata;
 import io.kvorum.client.volume.VolumeMatch;
 import io.kvorum.model.release.ReleaseWindow;
 import io.kvorum.model.release.RemoveAfter;
@@ -27,9 +28,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Lists the nodes and local-path volumes from this server's watch cache. Thread-safe. */
 public final class SiteInventory {
-    /** A tenant writes the labels, and they must not fill the manifest. */
-    private static final int MAX_LABEL_CHARS = 1000;
-
     /** @param acceptsPods false if the node is cordoned or tainted */
     public record SiteNode(
             String name, String hostName, boolean isReady, boolean acceptsPods, Map<String, String> labels) {
@@ -38,7 +36,12 @@ public final class SiteInventory {
         }
     }
 
-    private record Claim(String key, Map<String, String> labels, boolean isExcluded, String volume) {}
+    private record Claim(
+            String key,
+            Map<String, String> labels,
+            Map<String, String> annotations,
+            boolean isExcluded,
+            String volume) {}
 
     private final Callable<List<Optional<LocalVolume>>> volumes;
     private final Callable<List<Claim>> claims;
@@ -66,7 +69,7 @@ public final class SiteInventory {
                 : list(claims).stream().collect(Collectors.toMap(Claim::key, Function.identity()));
         return local.stream()
                 .map(volume -> Optional.ofNullable(byKey.get(volume.volume().claimKey()))
-                        .map(claim -> volume.withClaim(claim.labels(), claim.isExcluded()))
+                        .map(claim -> volume.withClaim(claim.labels(), claim.annotations(), claim.isExcluded()))
                         .orElse(volume))
                 .sorted(Comparator.comparing(volume -> volume.volume().claimKey()))
                 .toList();
@@ -167,7 +170,7 @@ public final class SiteInventory {
 
     private static Claim claim(JsonNode claim) {
         JsonNode metadata = claim.path("metadata");
-        Map<String, String> labels = labels(claim);
+        Map<String, String> labels = strings(metadata.path("labels"));
         boolean isEphemeral = metadata.path("ownerReferences")
                 .valueStream()
                 .anyMatch(owner -> owner.path("kind").asString("").equals("Pod")
@@ -177,7 +180,8 @@ public final class SiteInventory {
         return new Claim(
                 metadata.path("namespace").asString() + "/"
                         + metadata.path("name").asString(),
-                labels.toString().length() > MAX_LABEL_CHARS ? Map.of() : labels,
+                ClaimMetadata.labels(labels),
+                ClaimMetadata.annotations(strings(metadata.path("annotations"))),
                 isEphemeral
                         || "true".equals(labels.get("velero.io/exclude-from-backup"))
                         || metadata.path("annotations")
@@ -203,13 +207,13 @@ public final class SiteInventory {
                                 .valueStream()
                                 .noneMatch(taint ->
                                         taint.path("effect").asString("").startsWith("No")),
-                labels(node));
+                strings(node.at("/metadata/labels")));
     }
 
-    private static Map<String, String> labels(JsonNode object) {
-        Map<String, String> labels = new TreeMap<>();
-        object.at("/metadata/labels").forEachEntry((key, value) -> labels.put(key, value.asString("")));
-        return labels;
+    private static Map<String, String> strings(JsonNode object) {
+        Map<String, String> entries = new TreeMap<>();
+        object.forEachEntry((key, value) -> entries.put(key, value.asString("")));
+        return entries;
     }
 
     private static <T> List<T> list(Callable<List<T>> source) throws IOException {

@@ -98,7 +98,7 @@ public final class KeptPlanner {
                     && (destination.hasCopies() || destination.volume().isStatic())) {
                 LocalVolume model = destination.hasCopies() ? destination : entry.source();
                 destination = VolumeObjects.newVolume(model, wanted, existing)
-                        .withClaim(destination.claimLabels(), false)
+                        .withClaim(destination.claimLabels(), destination.claimAnnotations(), false)
                         .on(entry.node());
                 createsClaim = true;
             }

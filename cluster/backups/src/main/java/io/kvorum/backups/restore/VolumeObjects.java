@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import tools.jackson.databind.JsonNode;
@@ -50,10 +49,11 @@ record VolumeObjects(ClusterApi api) {
                         existing.at("/spec/storageClassName").asString(""))
                 .set("accessModes", existing.at("/spec/accessModes"))
                 .set("capacity", existing.at("/spec/resources/requests")));
-        // An operator would treat a copy with the same labels as its own.
-        return LocalVolume.of(object)
-                .orElseThrow()
-                .withClaim(claim.equals(saved.volume().claimKey()) ? saved.claimLabels() : Map.of(), false);
+        LocalVolume created = LocalVolume.of(object).orElseThrow();
+        // An operator would treat a copy with the same labels or annotations as its own.
+        return claim.equals(saved.volume().claimKey())
+                ? created.withClaim(saved.claimLabels(), saved.claimAnnotations(), false)
+                : created;
     }
 
     Optional<ObjectNode> findClaim(String claim) throws IOException {
@@ -210,10 +210,10 @@ record VolumeObjects(ClusterApi api) {
         JsonNode spec = volume.json().path("spec");
         ObjectNode claim =
                 JsonMapper.shared().createObjectNode().put("apiVersion", "v1").put("kind", "PersistentVolumeClaim");
-        volume.claimLabels()
-                .forEach(claim.putObject("metadata")
-                        .put("name", volume.volume().claim())
-                        .putObject("labels")::put);
+        ObjectNode metadata =
+                claim.putObject("metadata").put("name", volume.volume().claim());
+        volume.claimLabels().forEach(metadata.putObject("labels")::put);
+        volume.claimAnnotations().forEach(metadata.putObject("annotations")::put);
         claim.putObject("spec")
                 .put("volumeName", volume.volume().name())
                 .put("storageClassName", spec.path("storageClassName").asString(""))

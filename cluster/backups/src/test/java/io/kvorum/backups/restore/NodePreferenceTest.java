@@ -48,6 +48,7 @@ class NodePreferenceTest {
                 node,
                 "{}",
                 Map.of(),
+                Map.of(),
                 false,
                 Instant.EPOCH);
     }

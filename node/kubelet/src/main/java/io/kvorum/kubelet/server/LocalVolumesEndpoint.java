@@ -87,6 +87,7 @@ final class LocalVolumesEndpoint {
                 .or(() -> DeletedVolumes.describe(directory))
                 .ifPresent(volume -> details.put(Origin.VOLUME, volume));
         query.first("labels").ifPresent(labels -> details.put(Origin.CLAIM_LABELS, labels));
+        query.first("annotations").ifPresent(annotations -> details.put(Origin.CLAIM_ANNOTATIONS, annotations));
         boolean leavesDirectory = query.strictFlag("leave");
         if (leavesDirectory) {
             details.put(Origin.LINKED, "true");
