@@ -97,7 +97,7 @@ class OneServerTest {
         Await.until(
                 "an Event tells of the rest",
                 Duration.ofSeconds(20),
-                () -> server.kubectl("describe", "addon", "-n", "kube-system")
+                () -> server.kubectl("describe", "addon", "hours", "-n", "kube-system")
                         .contains("this cluster has no kind \"ServiceMonitor\""));
     }
 
