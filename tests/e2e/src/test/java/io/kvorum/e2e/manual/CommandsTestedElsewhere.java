@@ -45,6 +45,12 @@ final class CommandsTestedElsewhere {
         reasons.put("kubectl label node NODE kvorum.io/automatic-reboot=false", "VolumeFaultsTest runs it");
         Stream.of(SiteSetupTest.CREATE_KEY, SiteSetupTest.VERIFY_SCRIPT)
                 .forEach(command -> reasons.put(command, "SiteSetupTest runs it"));
+        Stream.of("kubectl get", "k3s etcd-snapshot delete", "k3s etcd-snapshot prune", "k3s token rotate --new-token")
+                .forEach(command -> reasons.put(command, "only names a command, which has arguments elsewhere"));
+        reasons.put("k3s backup restore --claim NAMESPACE/NAME", "BackupSequenceTest runs it with --replace");
+        reasons.put(
+                "kubectl annotate serviceaccount -n NAMESPACE NAME kvorum.io/allow-stale-reads=true",
+                "StaleReadsTest tests the annotation");
         reasons.put("k3s ctr images import", "AgentsTest and PowerCutTest");
         Stream.of("k3s ctr images ls", "k3s ctr images tag NAME docker.io/library/NAME")
                 .forEach(command -> reasons.put(command, "AgentsTest tags an image with the bundled ctr"));
@@ -101,7 +107,6 @@ final class CommandsTestedElsewhere {
                         "k3s backup confirm-token",
                         "k3s backup restore --cancel",
                         "k3s backup list --deleted",
-                        "k3s backup erase",
                         "k3s backup erase --claim NAMESPACE/NAME",
                         "k3s backup erase --claim NAMESPACE/NAME --backups",
                         "k3s backup restore KEPT --claim NAMESPACE/NAME --replace",
