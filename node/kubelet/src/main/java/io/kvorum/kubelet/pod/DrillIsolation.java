@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Closes the ways in which a pod of a restore drill could bypass {@link io.kvorum.network.DrillRules}. Thread-safe. */
+/** Closes the ways in which a pod of a restore drill could bypass {@link io.kvorum.network.overlay.DrillRules}. Thread-safe. */
 final class DrillIsolation {
     private final Function<String, Optional<PersistentVolume>> volumeOfClaim;
     private final Predicate<Path> reachesNetwork;

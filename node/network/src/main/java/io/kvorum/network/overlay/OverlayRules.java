@@ -4,13 +4,13 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.kvorum.client.objects.NodeClaims;
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.IpNetwork;
-import io.kvorum.network.PodForwarding;
+import io.kvorum.network.PodChains;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Renders the overlay's chains in the table of {@link PodForwarding}. Pure. */
+/** Renders the overlay's chains in the table of {@link io.kvorum.network.PodForwarding}. Pure. */
 final class OverlayRules {
     /** Further source addresses of a node, such as that of a router that translates its address. */
     private static final String SOURCES = "kvorum.io/vxlan-sources";
@@ -34,15 +34,12 @@ final class OverlayRules {
 
     /** With WireGuard, drops the packets for pods that would leave unencrypted, as they would while the device is missing. */
     static String guard(OverlayConfig config) {
-        String script = chain(
+        String script = PodChains.replace(
                 "encryption",
                 "filter hook postrouting priority filter",
                 "ip daddr %s oifname != { lo, cni0, %s } counter drop"
                         .formatted(config.clusterCidr(), WireGuardDevice.name(config.family())));
-        return config.backend() == OverlayConfig.Backend.WIREGUARD
-                ? script
-                : "add chain ip %1$s encryption\nflush chain ip %1$s encryption\ndelete chain ip %1$s encryption\n"
-                        .formatted(PodForwarding.TABLE);
+        return config.backend() == OverlayConfig.Backend.WIREGUARD ? script : PodChains.remove("encryption");
     }
 
     static String script(OverlayConfig config, Uplink uplink, List<Node> nodes) {
@@ -51,38 +48,30 @@ final class OverlayRules {
         String ofNodes = "{ " + String.join(", ", sources) + " }";
         var script = new StringBuilder();
         if (config.backend() == OverlayConfig.Backend.VXLAN) {
-            script.append(chain(
+            script.append(PodChains.replace(
                     "vxlan-input",
                     "filter hook input priority filter - 10",
                     PACKETS + " ip saddr != " + ofNodes + " counter drop"));
             // Masquerading would give a pod's packet this node's address. Pods may have their own overlay among
             // themselves.
-            script.append(chain(
+            script.append(PodChains.replace(
                     "vxlan-forward",
                     "filter hook forward priority filter - 10",
                     "iifname cni0 %s ip daddr != %s counter drop".formatted(PACKETS, config.clusterCidr())));
             // The host's NAT rules must not give this node's packets a source that other nodes do not know.
-            script.append(chain(
+            script.append(PodChains.replace(
                     "vxlan-source",
                     "nat hook postrouting priority srcnat - 2",
                     "%1$s ip saddr %2$s snat to %2$s".formatted(PACKETS, uplink.address())));
         }
         if (config.family() == IpFamily.IPV6) {
             // Without masquerading, a node would respond through the tunnel, where WireGuard rejects its address.
-            script.append(chain(
+            script.append(PodChains.replace(
                     "to-nodes",
                     "nat hook postrouting priority srcnat + 1",
                     "ip saddr %1$s ip daddr != %1$s ip daddr %2$s masquerade"
                             .formatted(config.clusterCidr(), ofNodes)));
         }
         return script.toString();
-    }
-
-    private static String chain(String name, String hook, String rule) {
-        return """
-                add chain ip %1$s %2$s { type %3$s; policy accept; }
-                flush chain ip %1$s %2$s
-                add rule ip %1$s %2$s %4$s
-                """.formatted(PodForwarding.TABLE, name, hook, rule);
     }
 }

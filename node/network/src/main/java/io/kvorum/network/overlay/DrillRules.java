@@ -1,6 +1,9 @@
-package io.kvorum.network;
+package io.kvorum.network.overlay;
 
 import io.kvorum.model.IpFamily;
+import io.kvorum.network.NftTables;
+import io.kvorum.network.PodChains;
+import io.kvorum.network.PodForwarding;
 import io.kvorum.process.CommandFailed;
 
 /**
@@ -14,16 +17,15 @@ public final class DrillRules {
 
     /** Responses stay allowed, so that the operator can look at an application. The overlay leads only to hosts that joined the drill. */
     public static String script(boolean isDrill) {
-        String emptyChain = """
-                add chain ip %1$s %2$s { type filter hook forward priority filter - 20; policy accept; }
-                flush chain ip %1$s %2$s
-                """;
-        String rest = isDrill ? """
-                add rule ip %1$s %2$s ct direction reply return
-                add rule ip %1$s %2$s oifname { "cni0", "flannel.1", "flannel-v6.1" } return
-                add rule ip %1$s %2$s iifname { "cni0", "flannel.1", "flannel-v6.1" } counter reject
-                """ : "delete chain ip %1$s %2$s\n";
-        return String.format(emptyChain + rest, PodForwarding.TABLE, CHAIN);
+        String devices = "{ cni0, %s, %s }".formatted(VxlanDevice.name(IpFamily.IPV4), VxlanDevice.name(IpFamily.IPV6));
+        return isDrill
+                ? PodChains.replace(
+                        CHAIN,
+                        "filter hook forward priority filter - 20",
+                        "ct direction reply return",
+                        "oifname " + devices + " return",
+                        "iifname " + devices + " counter reject")
+                : PodChains.remove(CHAIN);
     }
 
     /** Returns true if the host has the rules, which outlast the process. */
