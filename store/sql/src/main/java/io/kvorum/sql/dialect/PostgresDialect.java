@@ -50,8 +50,8 @@ public final class PostgresDialect implements Dialect {
     private static final String LOCK = "SELECT " + IS_READ_ONLY + " AS is_read_only, pg_advisory_xact_lock(?)";
 
     /** A pooler may run each transaction in another session. */
-    private static final String LOCK_IF_POOLED =
-            "SET TRANSACTION ISOLATION LEVEL READ COMMITTED;" + SETTINGS.formatted(true) + LOCK;
+    private static final List<String> LOCK_IF_POOLED =
+            List.of("SET TRANSACTION ISOLATION LEVEL READ COMMITTED;", SETTINGS.formatted(true), LOCK);
 
     /**
      * Creates kine's table, or migrates a table of an earlier K3s release, which has 32-bit IDs and a locale-specific collation. K3s can
@@ -230,10 +230,11 @@ public final class PostgresDialect implements Dialect {
     @Override
     public void beginWriting(Connection connection) throws SQLException {
         connection.setAutoCommit(false);
-        try (PreparedStatement statement = connection.prepareStatement(isPooled ? LOCK_IF_POOLED : LOCK)) {
+        List<String> statements = isPooled ? LOCK_IF_POOLED : List.of(LOCK);
+        try (PreparedStatement statement = connection.prepareStatement(String.join("", statements))) {
             statement.setLong(1, WRITER);
             boolean ignored = statement.execute();
-            for (int skipped = 0; isPooled && skipped < 2; skipped++) {
+            for (int result = 1; result < statements.size(); result++) {
                 ignored = statement.getMoreResults();
             }
             ResultSet lock = statement.getResultSet();
