@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Decides if the data of a deleted volume is kept for its grace period, and describes the volume for its restore. Pure functions. */
@@ -99,6 +100,13 @@ public final class KeptVolumes {
         if (!VolumeMatch.requiredNodes(volume).isEmpty()) {
             spec.putObject("nodeAffinity");
         }
+        return object.toString();
+    }
+
+    /** Describes data of which only the {@link VolumeAnnotations#DATA_ORIGIN} is known. */
+    public static String describe(String dataOrigin) {
+        ObjectNode object = JsonNodeFactory.instance.objectNode();
+        object.withObject("/metadata/annotations").put(VolumeAnnotations.DATA_ORIGIN, dataOrigin);
         return object.toString();
     }
 }

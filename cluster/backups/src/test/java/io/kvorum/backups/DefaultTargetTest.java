@@ -162,7 +162,8 @@ class DefaultTargetTest implements ObjectSource {
                 RestoreRequest.Stage.CLEAN_UP,
                 error,
                 List.of(),
-                VolumeResult.REPLACED);
+                VolumeResult.REPLACED,
+                claim);
     }
 
     @Test

@@ -6,7 +6,6 @@ import io.kvorum.kubelet.linux.ProjectQuota;
 import io.kvorum.kubelet.volume.DeletedVolumes;
 import io.kvorum.kubelet.volume.LocalPathDirectories;
 import io.kvorum.kubelet.volume.LocalPathDirectory;
-import io.kvorum.nodestate.replaced.Origin;
 import io.kvorum.nodestate.replaced.ReplacedData;
 import io.kvorum.replication.VolumePaths;
 import io.kvorum.restic.BackupFailed;
@@ -76,9 +75,7 @@ final class VolumeRestore {
                             .keep(
                                     staged.previous(),
                                     context.locate(item).root(),
-                                    Origin.of(
-                                            Origin.Kind.REPLACED_VOLUME,
-                                            item.volume().claimKey()),
+                                    ReplacedVolume.originOf(item),
                                     request(item).id());
                 }
                 staged.delete();
@@ -98,7 +95,7 @@ final class VolumeRestore {
             new DeletedVolumes(replaced)
                     .keep(
                             context.locate(item),
-                            Origin.of(Origin.Kind.REPLACED_VOLUME, item.volume().claimKey()),
+                            ReplacedVolume.originOf(item),
                             request(item).id());
             results.add(VolumeResult.of(item.volume().name(), ""));
         }

@@ -58,6 +58,7 @@ public record NodeJob(Kind kind, List<Item> items, long limitSeconds) {
      * @param saved if not null, {@link Existing#KEEP} replaces a directory that does not continue this position
      * @param isOfSite true for the restore of a site, whose host may have a directory from another restore
      * @param kept the path of the kept data to restore instead of a snapshot; empty otherwise
+     * @param replacedOrigin identifies the data that the restore replaces, which relates that data to its backups; empty if unknown
      */
     public record Restore(
             String id,
@@ -66,7 +67,8 @@ public record NodeJob(Kind kind, List<Item> items, long limitSeconds) {
             Existing existing,
             @Nullable DataPosition saved,
             boolean isOfSite,
-            String kept) {
+            String kept,
+            String replacedOrigin) {
         /** Returns true if a directory at this position has the saved data or its continuation. */
         public boolean isContinuedBy(Optional<DataPosition> position) {
             return saved == null

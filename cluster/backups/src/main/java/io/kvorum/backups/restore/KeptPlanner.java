@@ -109,15 +109,12 @@ public final class KeptPlanner {
             }
         }
         return RestoreRequest.of(
-                RestoreRequest.Source.of(entry),
-                // The data of another claim is a copy, which starts its own history.
-                destination.withOrigin(
-                        wanted.equals(claim)
-                                ? entry.source().origin()
-                                : destination.volume().name()),
-                entry.node(),
-                RestoreRequest.Options.ofCommand(
-                        order.replace() ? NodeJob.Existing.REPLACE : NodeJob.Existing.REJECT, createsClaim));
+                        RestoreRequest.Source.of(entry),
+                        destination,
+                        entry.node(),
+                        RestoreRequest.Options.ofCommand(
+                                order.replace() ? NodeJob.Existing.REPLACE : NodeJob.Existing.REJECT, createsClaim))
+                .withDataOf(entry.source());
     }
 
     private void checkReplacement(KeptVolume entry, LocalVolume volume, ObjectNode claim) throws IOException {

@@ -66,9 +66,8 @@ public final class RestorePlanner {
             plan.problems().add(found.get().ambiguity());
         } else if (found.isPresent()) {
             plan.requests()
-                    .add(intoExisting(
-                            found.get().source(),
-                            volume.withOrigin(found.get().saved().source().origin())));
+                    .add(intoExisting(found.get().source(), volume)
+                            .withDataOf(found.get().saved().source()));
         } else if (volume.excluded()) {
             plan.requests()
                     .add(intoExisting(
@@ -87,6 +86,10 @@ public final class RestorePlanner {
             return ofKeptData.get();
         }
         CopySelector.Copy found = backup.orElseThrow(() -> new BackupFailed(missing(claim)));
+        return fromBackup(claim, found).withDataOf(found.saved().source());
+    }
+
+    private RestoreRequest fromBackup(String claim, CopySelector.Copy found) throws IOException {
         if (!found.alternatives().isEmpty()) {
             throw new BackupFailed(found.ambiguity());
         }
@@ -95,8 +98,7 @@ public final class RestorePlanner {
         String bound =
                 existing.map(each -> each.at("/spec/volumeName").asString("")).orElse("");
         if (bound.isEmpty()) {
-            LocalVolume created =
-                    withOrigin(VolumeObjects.newVolume(found.saved().source(), wanted, existing), found);
+            LocalVolume created = VolumeObjects.newVolume(found.saved().source(), wanted, existing);
             if (existing.isEmpty()) {
                 objects.checkClaimCreation(created, claim);
             }
@@ -113,18 +115,9 @@ public final class RestorePlanner {
                         .filter(each -> each.volume().name().equals(bound)
                                 && each.volume().claimKey().equals(wanted))
                         .findFirst()
-                        .map(volume -> withOrigin(volume, found))
                         .orElseThrow(() -> new BackupFailed(
                                 "the claim %s has no local-path or replicated volume; restore under another name with --to-claim"
                                         .formatted(wanted))));
-    }
-
-    /** The data of another claim is a copy, which starts its own history. */
-    private static LocalVolume withOrigin(LocalVolume volume, CopySelector.Copy from) {
-        return volume.withOrigin(
-                volume.volume().claimKey().equals(from.saved().claim())
-                        ? from.saved().source().origin()
-                        : volume.volume().name());
     }
 
     private RestoreRequest intoExisting(RestoreRequest.Source source, LocalVolume volume) throws IOException {

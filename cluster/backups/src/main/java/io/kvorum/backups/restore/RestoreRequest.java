@@ -22,6 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param node the node that gets the data; empty until one is selected
  * @param pods the pods without a controller, as JSON, that must be created again on that node
  * @param action see {@link VolumeResult#action}
+ * @param replacedOrigin the {@link LocalVolume#origin} of the data that the destination had before
  */
 public record RestoreRequest(
         String id,
@@ -32,7 +33,8 @@ public record RestoreRequest(
         Stage stage,
         String error,
         List<String> pods,
-        String action) {
+        String action,
+        String replacedOrigin) {
     /** The steps in their order. A failed or cancelled download skips {@code MOVE}. */
     public enum Stage {
         /** Written into the snapshot by a site restore, and not yet seen by a server. */
@@ -99,7 +101,15 @@ public record RestoreRequest(
                 options.retried() ? Stage.PLANNED : Stage.DOWNLOAD,
                 "",
                 List.of(),
-                "");
+                "",
+                destination.origin());
+    }
+
+    /** The data of another claim is a copy, which starts its own history. */
+    RestoreRequest withDataOf(LocalVolume original) {
+        String origin = original.volume().claimKey().equals(claim()) ? original.origin() : volume();
+        return new RestoreRequest(
+                id, source, destination.withOrigin(origin), node, options, stage, error, pods, action, replacedOrigin);
     }
 
     public String claim() {
@@ -111,19 +121,21 @@ public record RestoreRequest(
     }
 
     RestoreRequest at(Stage next, String reason) {
-        return new RestoreRequest(id, source, destination, node, options, next, reason, pods, action);
+        return new RestoreRequest(id, source, destination, node, options, next, reason, pods, action, replacedOrigin);
     }
 
     RestoreRequest on(String selected) {
-        return new RestoreRequest(id, source, destination, selected, options, stage, error, pods, action);
+        return new RestoreRequest(
+                id, source, destination, selected, options, stage, error, pods, action, replacedOrigin);
     }
 
     RestoreRequest withPods(List<String> objects) {
-        return new RestoreRequest(id, source, destination, node, options, stage, error, objects, action);
+        return new RestoreRequest(
+                id, source, destination, node, options, stage, error, objects, action, replacedOrigin);
     }
 
     RestoreRequest withAction(String done) {
-        return new RestoreRequest(id, source, destination, node, options, stage, error, pods, done);
+        return new RestoreRequest(id, source, destination, node, options, stage, error, pods, done, replacedOrigin);
     }
 
     /** Returns true if a claim that is bound to another volume is deleted and created again. */
@@ -150,7 +162,8 @@ public record RestoreRequest(
                         stage,
                         error,
                         pods,
-                        action)
+                        action,
+                        replacedOrigin)
                 : cancelled();
     }
 
@@ -172,7 +185,8 @@ public record RestoreRequest(
                 isForeign ? NodeJob.Existing.REPLACE : options.existing(),
                 options.checksLineage() ? saved.position() : null,
                 options.retried(),
-                source.namesKeptData() ? source.volume() : "");
+                source.namesKeptData() ? source.volume() : "",
+                replacedOrigin);
     }
 
     public String planLine() {

@@ -235,6 +235,9 @@ class BackupSequenceTest {
         kept.removeAll(earlier);
         assertThat(kept).as("the data that the restore replaced").hasSize(1);
         site.run(restore(application, kept.iterator().next()));
+        assertThat(site.run("kubectl get pv -o jsonpath={..annotations}"))
+                .as("the origin of the data, which relates it to its backups")
+                .doesNotContain(kept);
     }
 
     private Set<String> keptIds(Application application) {
