@@ -320,7 +320,7 @@ class BackupSequenceTest {
     private void drill() {
         Saved saved = lastBackup();
         String live = hosts.moveToSpare();
-        hosts.restoreSite(saved.server(), "--drill");
+        hosts.restoreSite(saved.name(), saved.server(), "--drill");
         awaitContents(saved.contents());
         site.run(Application.TILL.exec("echo drill >/data/sales"));
         assertThat(site.failure("k3s backup save")).contains("only reads the target");
@@ -340,7 +340,7 @@ class BackupSequenceTest {
         String lost = hosts.moveToSpare();
         site.cluster.reinstall(lost);
         hosts.other = lost;
-        hosts.restoreSite(saved.server(), "");
+        hosts.restoreSite(saved.name(), saved.server(), "");
         site.run("kubectl delete node --ignore-not-found " + lost);
         contents.putAll(saved.contents());
         awaitContents(contents);

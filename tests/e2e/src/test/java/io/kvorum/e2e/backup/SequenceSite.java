@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** The hosts of {@link BackupSequenceTest}: a server, and either an agent, or a spare host and two backup disks. Not thread-safe. */
 final class SequenceSite {
@@ -18,6 +20,7 @@ final class SequenceSite {
 
     private final Lab lab;
     private final Path images;
+    private final Set<Integer> sharedDisks = new HashSet<>();
 
     SequenceSite(Lab lab, Path images) {
         this.lab = lab;
@@ -60,10 +63,10 @@ final class SequenceSite {
         connectDisk(server);
     }
 
-    /** Restores the site on the host that has the disk, and waits for its volumes. */
-    void restoreSite(String savedOn, String flags) {
-        site.run("k3s backup restore --backup-target %s --token %s --map %s=%s %s"
-                .formatted(USB, token, savedOn, site.server, flags));
+    /** Restores the site on the host that has the disk, and waits for its volumes. A disk of two clusters needs the backup's name. */
+    void restoreSite(String backup, String savedOn, String flags) {
+        site.run("k3s backup restore %s --backup-target %s --token %s --map %s=%s %s"
+                .formatted(sharedDisks.contains(disk) ? backup : "", USB, token, savedOn, site.server, flags));
         startServer();
         site.awaitOutput("k3s status | grep -q 'wait for their restore' || echo restored", "restored");
     }
@@ -71,6 +74,7 @@ final class SequenceSite {
     /** Starts another cluster with the site's token and disk, which saves a backup, rotates its token, and prunes. */
     void runSecondCluster() {
         String server = moveToSpare();
+        sharedDisks.add(disk);
         site.configure(other, "token: %s\nbackup-target: [%s]\nbackup-retention: 1".formatted(token, USB));
         startServer();
         site.run("k3s backup save; k3s token rotate --new-token of-the-neighbour; k3s backup save; k3s backup prune");
