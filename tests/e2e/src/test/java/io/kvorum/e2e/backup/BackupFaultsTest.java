@@ -333,8 +333,10 @@ class BackupFaultsTest {
     @Test
     @Order(13)
     void theRestoreTestCoversVolumes() {
-        site.run("k3s backup restore --cancel; rm -r " + BackupSite.DATA + "/server/backup/peers/volumes/*/data");
-        site.attempt("h1", TO_PEERS);
+        site.run("k3s backup restore --cancel");
+        // The volumes have moved to this node, so their first backup creates new repositories.
+        site.run(TO_PEERS);
+        site.run("rm -r " + BackupSite.DATA + "/server/backup/peers/volumes/*/data");
 
         site.awaitOutput("k3s status", "The restore test of the backup in peers failed: default/");
     }
