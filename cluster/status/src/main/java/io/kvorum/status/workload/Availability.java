@@ -48,7 +48,26 @@ public record Availability(
         }
         Outage last = Collections.min(outages, Comparator.comparing(Outage::age));
         // With one replica, the condition also covers the pods that have been replaced.
-        return Optional.of(workload.desired() == 1 ? startingNoLaterThan(last, belowMinimum) : last);
+        Outage outage = workload.desired() == 1 ? startingNoLaterThan(last, belowMinimum) : last;
+        return Optional.of(new Outage(outage.cause() + restoreHint(workload), outage.age(), outage.isDetectedLate()));
+    }
+
+    /** Returns a clause about a local volume whose node is down or deleted; empty if there is none. */
+    private String restoreHint(Workload workload) {
+        return objects.podsOf(workload).stream()
+                .flatMap(pod -> pod.claims().stream())
+                .flatMap(claim -> objects.claims().localNode(claim).stream())
+                .filter(this::isDown)
+                .findFirst()
+                .map(
+                        "; its volume is only on %1$s, so if that host will not return, run `k3s backup restore --node %1$s`"
+                                ::formatted)
+                .orElse("");
+    }
+
+    private boolean isDown(String name) {
+        NodeReadiness node = objects.node(name);
+        return node == null || node.status().equals("Unknown") || unreachableServers.contains(name);
     }
 
     private Optional<Outage> outage(String namespace, PodSummary pod) {
