@@ -66,15 +66,14 @@ public final class RegistryHosts {
         return new RegistryHosts(registries, Optional.of(mirror), areMirrorsAlone);
     }
 
-    /** A copy that disables the default endpoint of every registry listed under {@code mirrors}, even one without endpoints. */
+    /** A copy that disables the default endpoint of every registry that an entry under {@code mirrors} covers, even without endpoints. */
     public RegistryHosts withMirrorsAlone() {
         return new RegistryHosts(registries, ownMirror, true);
     }
 
     /** Returns true if nodes share this registry's images: as in K3s, if it is listed under {@code mirrors}, even without endpoints. */
     public boolean isShared(String registry) {
-        return registries.mirrors().containsKey(registry)
-                || registries.mirrors().containsKey(Registries.ALL_OTHERS);
+        return registries.mirrorKey(registry).isPresent();
     }
 
     public Registries registries() {
@@ -155,9 +154,11 @@ public final class RegistryHosts {
         return files;
     }
 
+    /** containerd ignores the default directory for a registry with a directory, so each file repeats the wildcards that apply. */
     private String hosts(String name) {
         StringBuilder toml = new StringBuilder(FIRST_LINE);
-        if (areMirrorsAlone && registries.mirrors().containsKey(name)) {
+        Optional<String> mirrorKey = registries.mirrorKey(name);
+        if (areMirrorsAlone && mirrorKey.isPresent()) {
             toml.append(NO_SERVER);
         } else {
             if (!name.equals(Registries.ALL_OTHERS)) {
@@ -167,7 +168,7 @@ public final class RegistryHosts {
             }
             toml.append(entrance(name));
         }
-        List<URI> mirrors = registries.mirrors().getOrDefault(name, List.of());
+        List<URI> mirrors = registries.endpointsOf(name);
         Optional<OwnMirror> own = ownMirror.filter(each -> isShared(name));
         own.ifPresent(mirror -> toml.append("\n[host.")
                 .append(quoted(mirror.url()))
@@ -183,8 +184,10 @@ public final class RegistryHosts {
             toml.append("\n[host]\n");
         }
         for (URI mirror : mirrors) {
-            URI url =
-                    registries.rewrites().containsKey(name) ? RewriteRedirector.url(registries, name, mirror) : mirror;
+            URI url = mirrorKey
+                    .filter(key -> registries.rewrites().containsKey(key))
+                    .map(key -> RewriteRedirector.url(registries, key, mirror))
+                    .orElse(mirror);
             toml.append("\n[host.").append(quoted(url)).append("]\n");
             toml.append("  capabilities = [\"pull\", \"resolve\"]\n");
             if (url.getPath() != null && url.getPath().length() > 1) {
@@ -255,9 +258,7 @@ public final class RegistryHosts {
 
     /** The credentials of each endpoint of the registry. Each is sent only to its own endpoint. */
     public List<AuthConfig> credentialsFor(String registry) {
-        List<URI> mirrors = registries
-                .mirrors()
-                .getOrDefault(registry, registries.mirrors().getOrDefault(Registries.ALL_OTHERS, List.of()));
+        List<URI> mirrors = registries.endpointsOf(registry);
         List<AuthConfig> found = new ArrayList<>();
         mirrors.forEach(mirror ->
                 credentials(mirror.getAuthority(), mirror.getScheme() + "://").ifPresent(found::add));
