@@ -103,8 +103,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
             if ((Integer.bitCount(scans) == 1 || scans % MOST_SCANS_BETWEEN_RETRIES == 0)
                     && importKeepingSupplied(archive, imported)) {
                 count++;
-                Set<String> names = isBundled(archive) ? bundled.importedNames(archive) : namesIn(archive);
-                imported.setProperty(CONTENT + name, String.join(" ", names));
+                imported.setProperty(CONTENT + name, String.join(" ", namesIn(archive)));
                 imported.setProperty(name, mark);
             } else {
                 stillFailing.put(name + mark, scans + 1);

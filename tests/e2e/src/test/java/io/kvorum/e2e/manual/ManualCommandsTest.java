@@ -55,7 +55,7 @@ final class ManualCommandsTest {
         for (String host : List.of("h1", "h2", "h3")) {
             machines.root(host, "mkdir -p /media/stick; ln -s %s /media/stick/release".formatted(machines.releases()));
         }
-        Distribution.provideImages(machines.lab(), "h1");
+        machines.root("h3", "rm /var/lib/rancher/k3s/agent/images/nginx.tar");
         machines.provideUnpacked("h1", "h2", "h3");
     }
 

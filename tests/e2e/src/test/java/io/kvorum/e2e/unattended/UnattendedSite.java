@@ -1,6 +1,7 @@
 package io.kvorum.e2e.unattended;
 
 import io.kvorum.e2e.fixture.Await;
+import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
 import io.kvorum.e2e.fixture.SystemdHosts;
@@ -57,6 +58,7 @@ public final class UnattendedSite {
     }
 
     public void installWithoutConfiguration(String host, ReleaseServer releases) {
+        Distribution.provideImages(lab, host);
         try {
             hosts.provideUnpacked(host);
         } catch (IOException e) {
