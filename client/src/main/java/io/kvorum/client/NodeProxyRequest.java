@@ -27,9 +27,18 @@ public final class NodeProxyRequest {
     }
 
     public static String send(KubernetesClient client, String method, String path, int maxBytes) {
+        return send(client, method, path, new byte[0], maxBytes);
+    }
+
+    public static void put(KubernetesClient client, String path, byte[] body) {
+        send(client, "PUT", path, body, MAX_BYTES);
+    }
+
+    private static String send(KubernetesClient client, String method, String path, byte[] body, int maxBytes) {
         LocalRequest local = Objects.requireNonNull(LocalRequest.of(client), "the client must be in-process");
         try {
-            return BoundedCall.start(DEADLINE, () -> read(local, method, path, maxBytes))
+            return BoundedCall.start(
+                            DEADLINE, () -> read(local.open(method, path, "*/*", body), method + " " + path, maxBytes))
                     .result();
         } catch (ExecutionException e) {
             throw switch (e.getCause()) {
@@ -44,14 +53,14 @@ public final class NodeProxyRequest {
         }
     }
 
-    private static String read(LocalRequest local, String method, String path, int maxBytes) throws IOException {
-        try (LocalCall.Response response = local.open(method, path, "*/*")) {
+    private static String read(LocalCall.Response response, String request, int maxBytes) throws IOException {
+        try (response) {
             byte[] body = response.body().readNBytes(maxBytes + 1);
             if (body.length > maxBytes) {
                 throw new IOException("the response is longer than %d bytes".formatted(maxBytes));
             }
             if (response.status() != 200) {
-                throw LocalRequest.rejected(method + " " + path, response.status(), body);
+                throw LocalRequest.rejected(request, response.status(), body);
             }
             return new String(body, StandardCharsets.UTF_8);
         }

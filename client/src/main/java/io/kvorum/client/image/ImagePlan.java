@@ -2,8 +2,10 @@ package io.kvorum.client.image;
 
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +60,13 @@ public record ImagePlan(boolean requiresRegistry, List<Wanted> wanted, List<Offe
      * @param isTrusted true if a server or a trusted agent has reported it
      */
     public record Run(ImageVersion version, String revision, boolean isTrusted) {
+        /** A version stays trusted after the trusted node's pod has ended. */
+        public Run following(Optional<Run> earlier) {
+            return earlier.filter(old -> old.isTrusted && old.version.equals(version))
+                    .map(_ -> new Run(version, revision, true))
+                    .orElse(this);
+        }
+
         public static String revisionOf(Pod pod) {
             Map<String, String> labels = pod.getMetadata().getLabels();
             return labels.getOrDefault("pod-template-hash", labels.getOrDefault("controller-revision-hash", ""));
@@ -83,6 +92,12 @@ public record ImagePlan(boolean requiresRegistry, List<Wanted> wanted, List<Offe
 
     /** @param secrets the names of the pod's pull secrets, for which the request to the kubelet has their Docker configurations */
     public record Pull(List<String> secrets) {
+        /** Returns the secret's Docker configuration, in Base64. */
+        public static Optional<String> configurationIn(Secret secret) {
+            Map<String, String> data = Optional.ofNullable(secret.getData()).orElse(Map.of());
+            return Optional.ofNullable(data.getOrDefault(".dockerconfigjson", data.get(".dockercfg")));
+        }
+
         @Override
         public String toString() {
             return secrets.size() + " pull secrets";
