@@ -178,6 +178,7 @@ public final class Agent implements RunningNode {
         Kubelet agent = parts.started(
                 "kubelet", KubeletStartup.start(setup(credentials, settings), clients, runtime, taskRegistry, clock));
         agent.onOwnNode(instance::nodeChanged);
+        agent.copyImagesAs(credentials.serverAuthorities(), credentials.kubelet());
         parts.started(
                 "node shutdown", new NodeShutdown(agent, startVolumes(agent, clients.node(), servers, credentials)));
         parts.started(

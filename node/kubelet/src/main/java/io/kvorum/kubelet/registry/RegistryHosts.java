@@ -80,6 +80,22 @@ public final class RegistryHosts {
         return registries;
     }
 
+    /** Returns the endpoints that containerd tries for a registry; empty if the administrator's own files decide that. */
+    public List<URI> endpointsOf(String registry, Path directory) {
+        boolean hasOwnFile = Stream.of(registry, registry.replace(':', '_') + "_", DEFAULT)
+                .map(directory::resolve)
+                .filter(Files::isDirectory)
+                .anyMatch(
+                        each -> !FileDamage.text(each.resolve(FILE)).orElse("").startsWith(FIRST_LINE));
+        List<URI> endpoints = new ArrayList<>(registries
+                .mirrors()
+                .getOrDefault(registry, registries.mirrors().getOrDefault(Registries.ALL_OTHERS, List.of())));
+        if (!areMirrorsAlone || !isShared(registry)) {
+            endpoints.add(URI.create(scheme(registry) + serverOf(registry)));
+        }
+        return hasOwnFile ? List.of() : endpoints;
+    }
+
     public boolean sharesAny() {
         return !registries.mirrors().isEmpty();
     }
