@@ -93,6 +93,7 @@ final class YearSite implements FaultSource, AutoCloseable {
     private void install(String host) {
         depot.install(host, releases);
         hardened.configure(host);
+        site.registry().configure(host);
         // A device sends to a node port, which the hardened settings restrict to loopback.
         site.run(host, """
             cat >/etc/rancher/k3s/config.yaml.d/site.yaml <<END
