@@ -58,7 +58,6 @@ import io.kvorum.supervisor.ServerComponent;
 import io.kvorum.supervisor.Supervisor;
 import io.kvorum.volumes.VolumeService;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -297,8 +296,9 @@ final class Server implements AutoCloseable {
     private void startApiClients(
             ControlPlane plane, ServerCertificates certificates, Serving serving, @Nullable ServerNode node)
             throws InterruptedException {
-        config.failOver().announce();
-        config.failOver().hostSilence().ifPresent(limit -> reportOutages(certificates, serving, limit));
+        if (config.cluster().failOver().reportsOutages(config.controllerArguments())) {
+            reportOutages(certificates, serving);
+        }
         var name = new OwnNodeName(config, serving.revocations().names(), certificates);
         @Nullable Kubelet kubelet = startVirtualIpsAndKubelet(node, name, certificates, serving);
         waits.awaitBootstrap(serving.api());
@@ -319,12 +319,16 @@ final class Server implements AutoCloseable {
         serving.site().follow(kubelet);
     }
 
-    private void reportOutages(ServerCertificates certificates, Serving serving, Duration hostSilence) {
+    private void reportOutages(ServerCertificates certificates, Serving serving) {
         KubernetesClient client =
                 client("outage-reporter", serving.api(), certificates.live(certificates.supervisor()));
         parts.started(
                         "outage reporter",
-                        new OutageReporter(client, config.node().name(), serving.membership(), hostSilence))
+                        new OutageReporter(
+                                client,
+                                config.node().name(),
+                                serving.membership(),
+                                config.cluster().failOver()))
                 .start();
     }
 

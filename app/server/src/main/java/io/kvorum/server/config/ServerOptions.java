@@ -116,7 +116,9 @@ public final class ServerOptions {
                     "With --bootstrap-expect, the time for which a server must be unreachable before a new one replaces it; 0 never removes a server");
     static final Option<Boolean> EDGE_FAILOVER = CLUSTER.flag("edge-failover", BOOLEAN)
             .scope(Scope.SITE)
-            .help("Reschedule a failed node's pods within 10 seconds instead of 6 minutes");
+            .defaultValue("true")
+            .computedDefault("true with two or more servers")
+            .help("Reschedule a failed node's pods within seconds; false evicts all pods after 340 s, as K3s does");
     public static final Option<Boolean> CLUSTER_RESET = CLUSTER.flag("cluster-reset", BOOLEAN)
             .variable("K3S_CLUSTER_RESET")
             .help("Make this server the only etcd member and exit; use it after quorum loss or to restore a snapshot");

@@ -3,6 +3,7 @@ package io.kvorum.controllers.manager;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.event.EventRecorder;
+import io.kvorum.client.failover.FailoverRules;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.reconcile.WorkQueue;
 import io.kvorum.controllers.Controller;
@@ -27,6 +28,7 @@ import io.kvorum.controllers.job.JobController;
 import io.kvorum.controllers.job.TrackingFinalizerController;
 import io.kvorum.controllers.loadbalancer.LoadBalancerCleanupController;
 import io.kvorum.controllers.namespace.NamespaceController;
+import io.kvorum.controllers.nodelifecycle.DataHolds;
 import io.kvorum.controllers.nodelifecycle.NodeIpam;
 import io.kvorum.controllers.nodelifecycle.NodeLifecycleController;
 import io.kvorum.controllers.nodelifecycle.PodCidrs;
@@ -137,14 +139,17 @@ public final class ControllerManager implements AutoCloseable {
                         context,
                         new PodCidrs(config.clusterCidrs(), config.nodeMaskIpv4(), config.nodeMaskIpv6())
                                 .without(config.serviceCidrs()));
+        var holds = new DataHolds(FailoverRules.of(context.informers())
+                .withDefaultSeconds(config.tuning().heldTolerationSeconds()));
         controllers.add(new NodeLifecycleController(
                 context.as("node-controller"),
                 ipam,
+                holds,
                 config.nodeMonitorGrace(),
                 config.tuning().nodeMonitorPeriod()));
         add(
                 OptionalController.TAINT_EVICTION,
-                () -> new TaintEvictionController(context.as("taint-eviction-controller")));
+                () -> new TaintEvictionController(context.as("taint-eviction-controller"), holds));
         controllers.add(new LostNodeController(context.as("node-controller")));
         add(
                 OptionalController.POD_GC,

@@ -47,7 +47,7 @@ final class RecoveryProcedures {
         // From here on, h2 is configured only by config.yaml.
         Files.writeString(
                 machines.lab().path("h2", "/etc/rancher/k3s").resolve("config.yaml"),
-                commands.file("token: ") + "edge-failover: true\n" + timings);
+                commands.file("token: ") + timings);
         machines.root("h2", "INSTALL_K3S_SKIP_START=true sh /media/stick/release/install.sh server");
         assertThat(machines.root("h2", "cat /etc/systemd/system/k3s.service.env"))
                 .doesNotContain("K3S_TOKEN");
