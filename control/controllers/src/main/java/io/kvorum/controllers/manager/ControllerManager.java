@@ -18,6 +18,7 @@ import io.kvorum.controllers.clusterrole.ClusterRoleController;
 import io.kvorum.controllers.cronjob.CronJobController;
 import io.kvorum.controllers.daemonset.DaemonSetController;
 import io.kvorum.controllers.deployment.DeploymentController;
+import io.kvorum.controllers.deployment.ReplicaSpreadController;
 import io.kvorum.controllers.disruption.DisruptionController;
 import io.kvorum.controllers.disruption.StaleDisruptionController;
 import io.kvorum.controllers.endpoints.EndpointMirrorController;
@@ -37,6 +38,7 @@ import io.kvorum.controllers.podgc.PodGcController;
 import io.kvorum.controllers.protection.AttributesClassProtectionController;
 import io.kvorum.controllers.protection.ClaimProtectionController;
 import io.kvorum.controllers.protection.VolumeProtectionController;
+import io.kvorum.controllers.pullfailure.PullFailureController;
 import io.kvorum.controllers.replicaset.ReplicaController;
 import io.kvorum.controllers.resourceclaim.ClaimReservations;
 import io.kvorum.controllers.resourceclaim.TemplateClaims;
@@ -113,6 +115,9 @@ public final class ControllerManager implements AutoCloseable {
                 OptionalController.REPLICATION,
                 () -> ReplicaController.ofReplicationControllers(context.as("replication-controller")));
         add(OptionalController.DEPLOYMENT, () -> new DeploymentController(context.as("deployment-controller")));
+        boolean spreads = !disabled.contains(OptionalController.REPLICA_SPREAD);
+        controllers.add(new ReplicaSpreadController(context.as("replica-spread-controller"), spreads));
+        add(OptionalController.PULL_FAILURE, () -> new PullFailureController(context.as("pull-failure-controller")));
         add(OptionalController.JOB, () -> new JobController(context.as("job-controller")));
         add(OptionalController.JOB, () -> new TrackingFinalizerController(context));
         add(OptionalController.TTL_AFTER_FINISHED, () -> new FinishedJobController(context));
