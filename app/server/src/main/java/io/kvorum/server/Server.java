@@ -29,6 +29,7 @@ import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.secretsencryption.SecretsEncryption;
 import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.failover.ForecastStartup;
 import io.kvorum.server.failover.OutageReporter;
 import io.kvorum.server.health.BootCheck;
 import io.kvorum.server.health.CrashCheck;
@@ -253,7 +254,16 @@ final class Server implements AutoCloseable {
         Supervisor supervisor = new SupervisorFactory(config, certificates, clock)
                 .of(token::password, api, certificateManager, revocations.names(), tunnels, routed);
         var serving = new Serving(
-                api, events, membership, snapshots, certificateManager, revocations, backups, volumes, site);
+                api,
+                events,
+                membership,
+                snapshots,
+                certificateManager,
+                revocations,
+                backups,
+                volumes,
+                site,
+                HealthComponents.statusOf(health));
         openApiPort(plane, certificates, serving, supervisor, tunnels);
         health.forEach(ServerComponent::start);
         return serving;
@@ -361,11 +371,15 @@ final class Server implements AutoCloseable {
     private ControlPlane.LeaderWork leaderWork(Serving serving) {
         Consumer<String> warning =
                 new NodeWarnings(serving.events(), config.node().name()).withReason(UnreachableMembers.REASON);
+        var forecast = new ForecastStartup(config, serving.membership(), serving.status(), clock);
         return new ControlPlane.LeaderWork(
                 config.roles().leaderRoles(),
                 (tasks, client, informers) -> tasks.started(
                         "datastore membership", serving.membership().lead(client, informers, warning, clock)),
-                new PackagedComponents(config, clock)::lead);
+                (tasks, client, informers) -> {
+                    new PackagedComponents(config, clock).lead(tasks, client, informers);
+                    forecast.begin(tasks, client, informers);
+                });
     }
 
     private <T extends ServerComponent> T started(T part) {

@@ -193,6 +193,7 @@ class DirectionsTest {
                         "engine",
                         "supervisor",
                         "client",
+                        "scheduler",
                         "membership",
                         "certificates",
                         "snapshots"));

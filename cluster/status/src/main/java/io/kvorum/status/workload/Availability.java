@@ -31,6 +31,27 @@ public record Availability(
      */
     record Outage(String cause, Duration age, boolean isDetectedLate) {}
 
+    public List<Replicas> replicas() {
+        return objects.workloads().stream().map(this::replicas).toList();
+    }
+
+    private Replicas replicas(Workload workload) {
+        List<PodSummary> live = objects.podsOf(workload).stream()
+                .filter(pod -> !pod.isFinished() && !objects.isStranded(pod))
+                .toList();
+        List<PodSummary> available = live.stream()
+                .filter(pod -> pod.reason().isEmpty()
+                        && outage(workload.name().namespace(), pod).isEmpty())
+                .toList();
+        return new Replicas(
+                workload.id(),
+                workload.name(),
+                available.stream().map(PodSummary::name).toList(),
+                available.stream().map(PodSummary::node).distinct().toList(),
+                available.size() == live.size() && live.size() == workload.desired(),
+                live.size() > workload.desired());
+    }
+
     /** Returns the outage of the pod that became unavailable last; empty if a pod is available. */
     Optional<Outage> outage(Workload workload) {
         List<Outage> outages = new ArrayList<>();

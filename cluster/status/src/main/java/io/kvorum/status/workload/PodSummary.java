@@ -24,6 +24,7 @@ record PodSummary(
         String name,
         @Nullable Owner controller,
         boolean isPermanent,
+        boolean isFinished,
         String node,
         String reason,
         @Nullable Instant unreadySince,
@@ -45,6 +46,7 @@ record PodSummary(
                 text(metadata.path("name")),
                 Owner.of(pod),
                 text(pod.at("/spec/restartPolicy")).equals("Always"),
+                List.of("Succeeded", "Failed").contains(text(pod.at("/status/phase"))),
                 text(pod.at("/spec/nodeName")),
                 metadata.hasNonNull("deletionTimestamp") ? TERMINATING : isReady ? "" : reason(pod),
                 Stream.concat(deletion, Stream.ofNullable(isReady ? null : transition))
