@@ -71,6 +71,11 @@ public record NodeImages(String text) {
         return hasKey(key(namespace, image));
     }
 
+    /** Returns the {@link #key} of each image. */
+    public List<String> keys() {
+        return List.of(text.substring(text.indexOf(':') + 1).split(",", -1));
+    }
+
     /** Saves the hashing for a caller that asks many nodes. */
     public boolean hasKey(String key) {
         return text.contains(key);

@@ -42,8 +42,7 @@ final class HostLoss {
     private final Map<String, Node> readyNodes = new TreeMap<>();
     private final Map<String, List<Pod>> podsByNode = new HashMap<>();
     private final Map<ObjectKey, Pod> pods = new HashMap<>();
-    /** Two nodes that have these images for that namespace, which is the first item. */
-    private final Map<List<String>, List<String>> holders = new HashMap<>();
+    private final Map<String, List<String>> nodesByImage = new HashMap<>();
 
     private final Map<String, Risk> risks = new HashMap<>();
     private int lowestPriority = Integer.MAX_VALUE;
@@ -55,6 +54,11 @@ final class HostLoss {
         nodes.stream()
                 .filter(NodeState::isReady)
                 .forEach(node -> readyNodes.put(node.getMetadata().getName(), node));
+        readyNodes.forEach((name, node) -> NodeImages.of(node)
+                .keys()
+                .forEach(key -> nodesByImage
+                        .computeIfAbsent(key, _ -> new ArrayList<>())
+                        .add(name)));
         for (Pod pod : all) {
             if (PodState.isScheduled(pod) && PodState.isActive(pod)) {
                 pods.put(ObjectKey.of(pod), pod);
@@ -150,22 +154,18 @@ final class HostLoss {
 
     private Predicate<String> nodesThatCanStart(Displaced pod, String host) {
         Predicate<String> isOther = node -> !node.equals(host) && readyNodes.containsKey(node);
-        if (readyNodes.size() > SMALL_SITE && holdersOf(pod).stream().anyMatch(isOther)) {
+        if (readyNodes.size() > SMALL_SITE && holdersOf(pod).anyMatch(isOther)) {
             return isOther;
         }
         return isOther.and(node -> cluster.hasImages(pod.replacement(), node));
     }
 
-    private List<String> holdersOf(Displaced pod) {
-        return holders.computeIfAbsent(
-                Stream.concat(
-                                Stream.of(pod.pod().getMetadata().getNamespace()),
-                                NodeImages.imagesOf(pod.pod().getSpec()).stream())
-                        .toList(),
-                _ -> readyNodes.keySet().stream()
-                        .filter(node -> cluster.hasImages(pod.replacement(), node))
-                        .limit(2)
-                        .toList());
+    private Stream<String> holdersOf(Displaced pod) {
+        return NodeImages.imagesOf(pod.pod().getSpec()).stream()
+                .limit(1)
+                .map(image -> NodeImages.key(pod.pod().getMetadata().getNamespace(), image))
+                .flatMap(key -> nodesByImage.getOrDefault(key, List.of()).stream())
+                .filter(node -> cluster.hasImages(pod.replacement(), node));
     }
 
     /** The scheduler preempts only if no node has room, and then ignores images, so the pod must be able to start on each candidate. */
