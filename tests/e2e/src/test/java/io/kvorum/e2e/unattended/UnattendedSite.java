@@ -51,7 +51,6 @@ public final class UnattendedSite {
             bootstrap-expect: 3
             replace-server-after: %ds
             upgrade-health-period: 15s
-            edge-failover: true
             END
             """.formatted(TOKEN, virtualIp, REPLACE_AFTER.toSeconds()));
         installWithoutConfiguration(host, releases);
