@@ -3,6 +3,7 @@ package io.kvorum.client.objects;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.NodeCondition;
+import io.kvorum.model.release.RemoveAfter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ public final class HostOutage {
      * Follows the time unless {@code --edge-failover} is set. A leader of release 1.1.0 then ignores the outage; it would also evict the pods
      * that must stay with their data.
      */
+    @RemoveAfter("1.2")
     private static final String BY_DEFAULT = ",default";
 
     private HostOutage() {}

@@ -117,8 +117,8 @@ public final class ServerOptions {
     static final Option<Boolean> EDGE_FAILOVER = CLUSTER.flag("edge-failover", BOOLEAN)
             .scope(Scope.SITE)
             .defaultValue("true")
-            .computedDefault("true with two or more servers")
-            .help("Reschedule a failed node's pods within seconds; false evicts all pods after 340 s, as K3s does");
+            .help(
+                    "Reschedule a failed node's pods within seconds; a single server does so only if the flag is set. With false, pods are evicted after 340 s, as in K3s");
     public static final Option<Boolean> CLUSTER_RESET = CLUSTER.flag("cluster-reset", BOOLEAN)
             .variable("K3S_CLUSTER_RESET")
             .help("Make this server the only etcd member and exit; use it after quorum loss or to restore a snapshot");
