@@ -113,6 +113,9 @@ public final class ControllerArguments {
             ControllersConfig config, ControlPlaneSettings.Arguments all, FailoverProfile failOver) {
         var arguments = new ArgumentValues(FLAG, all.controllers());
         Set<OptionalController> disabled = new HashSet<>(ControllerSelection.disabled(arguments));
+        if (failOver == FailoverProfile.OFF) {
+            disabled.add(OptionalController.REPLICA_SPREAD);
+        }
         if (all.hasCloudLoadBalancers()) {
             disabled.add(OptionalController.LOAD_BALANCER_CLEANUP);
         }

@@ -2,6 +2,9 @@ package io.kvorum.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.controllers.manager.ControllersConfig;
+import io.kvorum.controllers.manager.OptionalController;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,5 +24,18 @@ class FailoverProfileTest {
 
         assertThat(FailoverProfile.DEFAULT.heldTolerationSeconds(arguments)).containsOnly(20L, 300L);
         assertThat(FailoverProfile.OFF.heldTolerationSeconds(arguments)).isEmpty();
+    }
+
+    @Test
+    void replicasSpreadAgainUnlessEdgeFailoverIsOffOrNoProfileApplies() {
+        ControllersConfig defaults = ControllersConfig.defaults("", null, List.of("10.42.0.0/16"));
+
+        assertThat(defaults.tuning().disabled()).contains(OptionalController.REPLICA_SPREAD);
+        assertThat(FailoverProfile.values())
+                .filteredOn(profile -> ControllerArguments.apply(defaults, ControlPlaneSettings.Arguments.NONE, profile)
+                        .tuning()
+                        .disabled()
+                        .contains(OptionalController.REPLICA_SPREAD))
+                .containsExactly(FailoverProfile.OFF);
     }
 }

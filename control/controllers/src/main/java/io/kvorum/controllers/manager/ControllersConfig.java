@@ -31,8 +31,13 @@ public record ControllersConfig(
             AutoscalerSettings autoscaler,
             Set<OptionalController> disabled,
             Set<Long> heldTolerationSeconds) {
-        public static final Tuning DEFAULT =
-                new Tuning(12_500, Duration.ofSeconds(5), AutoscalerSettings.DEFAULT, Set.of(), Set.of());
+        /** Upstream does not spread replicas again. */
+        public static final Tuning DEFAULT = new Tuning(
+                12_500,
+                Duration.ofSeconds(5),
+                AutoscalerSettings.DEFAULT,
+                Set.of(OptionalController.REPLICA_SPREAD),
+                Set.of());
 
         public Tuning {
             disabled = Set.copyOf(disabled);
