@@ -82,7 +82,11 @@ final class Housekeeping implements AutoCloseable {
         LogRotation rotation =
                 new LogRotation(runtime.cri(), limits.containerLogBytes(), limits.containerLogFiles(), clock);
         RuntimeImages images = new RuntimeImages(
-                runtime.cri(), config.paths().containerdRoot(), () -> kept(lists), pods, copies::references);
+                runtime.cri(),
+                config.paths().containerdRoot(),
+                () -> kept(lists, copies.referencesOf(pods.get())),
+                pods,
+                copies::references);
         ImageGarbageCollector cleaner = new ImageGarbageCollector(images, limits.images(), clock);
         NodePressureEviction pressureEviction = pressureEviction(pods, evictor, recorder, cleaner, evictions);
         repeat("volume-conditions", VOLUME_CHECK_INTERVAL, DEADLINE, () -> tellTroubles(pods.get(), recorder));
@@ -135,9 +139,10 @@ final class Housekeeping implements AutoCloseable {
     }
 
     /** The images that must stay available even if no pod currently uses them. */
-    private Set<String> kept(ImageLists lists) {
+    private Set<String> kept(ImageLists lists, Set<String> ofPods) {
         Set<String> kept = new HashSet<>(lists.images());
         kept.addAll(runtime.archives().images());
+        kept.addAll(ofPods);
         kept.add(config.images().pauseImage());
         return kept;
     }

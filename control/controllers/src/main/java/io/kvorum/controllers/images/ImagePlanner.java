@@ -148,10 +148,12 @@ final class ImagePlanner {
         WorkloadImage.Start start = origins.start();
         boolean isForeign = start != null && !architecture(node(start.node())).equals(architecture(node));
         boolean mayPull = isReader
+                && !image.isNeverPulled()
                 && (isForeign || (start == null && image.isScheduled))
                 && !NodeImages.of(node).has(image.key.namespace(), image.key.image());
         List<String> secrets = Objects.requireNonNull(image.model).spec().getImagePullSecrets().stream()
                 .map(LocalObjectReference::getName)
+                .filter(Objects::nonNull)
                 .toList();
         return new ImagePlan.Wanted(
                 image.key,

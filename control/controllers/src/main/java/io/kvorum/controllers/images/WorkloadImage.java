@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.Taint;
+import io.fabric8.kubernetes.api.model.Volume;
 import io.kvorum.client.image.ImagePlan;
 import io.kvorum.client.image.ImageReferences;
 import io.kvorum.client.image.ImageVersion;
@@ -129,6 +130,19 @@ final class WorkloadImage {
         return !taint.getKey().startsWith("node.kubernetes.io/")
                 && !"PreferNoSchedule".equals(taint.getEffect())
                 && !Tolerations.tolerate(pod.getTolerations(), taint);
+    }
+
+    /** A registry's image of that name must not take the place of an import. */
+    boolean isNeverPulled() {
+        PodSpec pod = Objects.requireNonNull(model).spec();
+        return containers(pod)
+                        .anyMatch(each ->
+                                key.image().equals(each.getImage()) && "Never".equals(each.getImagePullPolicy()))
+                || pod.getVolumes().stream()
+                        .map(Volume::getImage)
+                        .anyMatch(each -> each != null
+                                && key.image().equals(each.getReference())
+                                && "Never".equals(each.getPullPolicy()));
     }
 
     /** Returns true if whoever chooses the image gains access to a host or to the cluster. */

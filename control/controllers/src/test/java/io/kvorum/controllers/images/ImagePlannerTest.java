@@ -195,6 +195,24 @@ class ImagePlannerTest {
     }
 
     @Test
+    void anImageWithThePolicyNeverIsNotPulledInAdvance() {
+        image.isScheduled = true;
+        Pod pod = pod("", 0);
+        pod.getSpec().getContainers().getFirst().setImagePullPolicy("Never");
+
+        assertThat(plan(pod).get("h1").wanted().getFirst().pull()).isNull();
+    }
+
+    @Test
+    void aPullSecretWithoutANameIsIgnored() {
+        image.isScheduled = true;
+        Pod pod = pod("", 0);
+        pod.getSpec().getImagePullSecrets().getFirst().setName(null);
+
+        assertThat(plan(pod).get("h1").wanted().getFirst().pull().secrets()).isEmpty();
+    }
+
+    @Test
     void aNodeOfAnotherArchitecturePullsItsOwnVariant() {
         nodes.getLast().getStatus().getNodeInfo().setArchitecture("arm64");
 

@@ -86,12 +86,19 @@ public final class ImageGarbageCollector {
 
     /** Removes all unused images, for a node under disk pressure. */
     public void removeAllUnused() {
-        makeRoom(() -> true);
+        remove(unused(clock.instant()), () -> true);
+        removeCopies(() -> true);
     }
 
     /** Removes unused images, and then the copies that wait for a failover, until there is room. */
     public void makeRoom(BooleanSupplier isNeeded) {
-        remove(unused(clock.instant()), isNeeded);
+        if (rules.highPercent() < 100) { // Otherwise the administrator has turned the collection off.
+            remove(unused(clock.instant()), isNeeded);
+        }
+        removeCopies(isNeeded);
+    }
+
+    private void removeCopies(BooleanSupplier isNeeded) {
         Set<String> used = images.used();
         Set<String> copies = images.copies();
         // A registry may have the others.

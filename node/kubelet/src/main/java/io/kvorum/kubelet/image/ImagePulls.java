@@ -303,6 +303,10 @@ public final class ImagePulls {
             return pull();
         }
 
+        private boolean isImportedHere() {
+            return present.filter(there -> there.getRepoDigestsCount() == 0).isPresent();
+        }
+
         private boolean isAlways() {
             return policy.equals(ALWAYS);
         }
@@ -312,8 +316,6 @@ public final class ImagePulls {
         }
 
         private Pull pull() throws InterruptedException {
-            boolean isImported =
-                    present.filter(there -> there.getRepoDigestsCount() == 0).isPresent();
             String namespace = pod.getMetadata().getNamespace();
             BooleanSupplier isNeeded = () -> pulls.containsKey(request);
             PullSlots.Slot slot = slots.acquire(namespace, isNeeded);
@@ -321,7 +323,7 @@ public final class ImagePulls {
             Instant pullStart = clock.instant();
             try (slot) {
                 List<AuthConfig> ofPod = credentials.of(pod, image);
-                Duration timeout = isImported ? TIMEOUT_WITH_SPARE : deadline;
+                Duration timeout = isImportedHere() ? TIMEOUT_WITH_SPARE : deadline;
                 site.inTurn(
                         ImagePlan.Key.of(pod, image),
                         () -> isNeeded.getAsBoolean()
@@ -332,8 +334,7 @@ public final class ImagePulls {
                 if (failure.reason().contains("timeout")) {
                     standIns.recordTimeout(image, Duration.ofNanos(System.nanoTime() - startNanos));
                 }
-                return afterFailure(
-                        slot.cancellationReason().orElse(failure.reason()), PullFailure.of(failure), isImported);
+                return afterFailure(slot.cancellationReason().orElse(failure.reason()), PullFailure.of(failure));
             }
             Instant end = clock.instant();
             return new Pull.Done(ImagePullResult.Ready.of(
@@ -346,9 +347,9 @@ public final class ImagePulls {
                     image));
         }
 
-        private Pull afterFailure(String reason, PullFailure kind, boolean isImported) throws InterruptedException {
+        private Pull afterFailure(String reason, PullFailure kind) throws InterruptedException {
             // No registry knows an imported image, so its refusal means nothing.
-            if (isImported) {
+            if (isImportedHere()) {
                 return done("The registry of image \"%s\" is unavailable; using the image imported on this node");
             }
             // Import from the archives only as a fallback: a user who removed the image may want the registry's
@@ -368,13 +369,12 @@ public final class ImagePulls {
 
         /** Prefers the version that the workload last ran to the one that this node last pulled. */
         private Optional<Pull> substitute(String reason) throws InterruptedException {
-            Optional<SiteImages.Copy> best = copy.isPresent() ? copy : site.obtain(pod, image);
+            Optional<SiteImages.Copy> best = copy.isPresent() || isImportedHere() ? copy : site.obtain(pod, image);
             if (best.isEmpty() && present.isEmpty()) {
                 return Optional.empty();
             }
             String reference = best.map(SiteImages.Copy::reference).orElse(image);
-            boolean isImported = best.map(SiteImages.Copy::isImported)
-                    .orElseGet(() -> present.orElseThrow().getRepoDigestsCount() == 0);
+            boolean isImported = best.map(SiteImages.Copy::isImported).orElseGet(this::isImportedHere);
             String how = isImported
                     ? "The registry of image \"%s\" is unavailable; using the image imported on %s node"
                             .formatted(image, best.isPresent() ? "another" : "this")

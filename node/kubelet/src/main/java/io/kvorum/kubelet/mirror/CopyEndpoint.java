@@ -28,11 +28,11 @@ final class CopyEndpoint implements Endpoint {
     private final PullTurns turns;
     private final Blobs blobs;
 
-    CopyEndpoint(LocalImages local, KeptImages kept, PullTurns turns, Blobs blobs) {
+    CopyEndpoint(LocalImages local, KeptImages kept, PullTurns turns) {
         this.local = local;
         this.kept = kept;
         this.turns = turns;
-        this.blobs = blobs;
+        this.blobs = local.blobs();
     }
 
     @Override
@@ -53,7 +53,7 @@ final class CopyEndpoint implements Endpoint {
         if (exchange.path().equals(HOLDING)) {
             ServerJson.respond(exchange, 200, new Holding(content.orElse(null), turn));
         } else if (content.isPresent()
-                && blobs.reachableFrom(content.get().target().digest()).contains(blob)
+                && local.blobsOf(content.get().target()).contains(blob)
                 && Files.exists(blobs.file(blob))) {
             exchange.clientRequest().ifPresent(request -> request.markLongRunning());
             MirrorEndpoint.give(exchange, new ImageContent.Found(blobs.file(blob), blob, "application/octet-stream"));

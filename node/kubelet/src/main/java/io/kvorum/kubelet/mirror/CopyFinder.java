@@ -129,12 +129,17 @@ final class CopyFinder implements SiteImages {
 
     @Override
     public void inTurn(ImagePlan.Key key, BooleanSupplier isNeeded, Runnable pull) throws InterruptedException {
+        inTurn(key, isNeeded, true, pull);
+    }
+
+    void inTurn(ImagePlan.Key key, BooleanSupplier isNeeded, boolean isForPod, Runnable pull)
+            throws InterruptedException {
         site.turns().run(key.image(), () -> site.peers().ask(sources(key), key, null), isNeeded, peers -> {
             // Only the registry knows which of the peers' versions is the current one.
             for (PeerImages.Peer peer : peers) {
                 Holding.Content content = peer.holding().content();
                 if (content != null && content.isNamed() && !content.version().isImported()) {
-                    var _ = site.copier().copy(peer, key, true);
+                    var _ = site.copier().copy(peer, key, isForPod);
                 }
             }
             pull.run();

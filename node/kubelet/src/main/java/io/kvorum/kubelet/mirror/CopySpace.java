@@ -10,18 +10,22 @@ record CopySpace(Path directory, DiskThresholds thresholds) {
 
     /** Returns true if the copies must give way, which they do well before the kubelet evicts pods. */
     boolean isTight() {
-        return directory.toFile().getUsableSpace() < tightBytes();
+        return freeBytes() < tightBytes();
     }
 
     /** @param isForPod true if a pod waits for the image, which may then use the space that the others leave free */
     void require(long bytes, boolean isForPod) throws IOException {
         long capacity = directory.toFile().getTotalSpace();
         long reserve = isForPod ? thresholds.eviction(capacity) : tightBytes() + Math.min(capacity / 50, GIB);
-        long free = directory.toFile().getUsableSpace();
+        long free = freeBytes();
         if (bytes > 0 && free - bytes < reserve) {
             throw new IOException("the disk has %d MiB free, but the image needs %d MiB and a reserve of %d MiB"
                     .formatted(free >> 20, Math.ceilDiv(bytes, 1 << 20), reserve >> 20));
         }
+    }
+
+    long freeBytes() {
+        return directory.toFile().getUsableSpace();
     }
 
     private long tightBytes() {

@@ -3,7 +3,6 @@ package io.kvorum.kubelet.mirror;
 import io.kvorum.client.image.ImagePlan;
 import io.kvorum.client.image.ImageVersion;
 import io.kvorum.files.Directories;
-import io.kvorum.kubelet.containerd.Blobs;
 import io.kvorum.kubelet.containerd.ImageLayout;
 import io.kvorum.model.EnvironmentFailed;
 import java.io.IOException;
@@ -11,8 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
@@ -24,19 +24,23 @@ final class ImageCopier {
     /** The runtime lists an imported image only after it has handled its own event. */
     private static final Duration LISTING_LIMIT = Duration.ofSeconds(20);
 
+    private static final int MAX_FAILURES = 1000;
     private static final Duration LISTING_INTERVAL = Duration.ofMillis(20);
 
     /**
      * @param staging a directory on the file system of the blobs
      * @param importCommand imports an archive, given its file name
      */
-    record Destination(Blobs blobs, Path staging, List<String> importCommand, Supplier<String> architecture) {}
+    record Destination(Path staging, List<String> importCommand) {}
 
     private final LocalImages local;
     private final Destination destination;
     private final CopySpace space;
     /** The digests that are being copied. Guarded by {@code this}. */
     private final Set<String> running = new HashSet<>();
+
+    /** The digests whose last copy has failed, with the space that they need if only a download has shown that. */
+    private final Map<String, Long> failed = new ConcurrentHashMap<>();
 
     ImageCopier(LocalImages local, Destination destination, CopySpace space) {
         this.local = local;
@@ -57,13 +61,19 @@ final class ImageCopier {
         }
         String digest = content.version().digest();
         begin(digest);
+        boolean isFirst = !failed.containsKey(digest);
         try {
             if (!local.has(key, content.version())) {
                 transfer(peer, key, content, isForPod);
             }
+            failed.remove(digest);
             return true;
         } catch (IOException | EnvironmentFailed | JacksonException failure) {
-            LOG.atWarn()
+            if (failed.size() > MAX_FAILURES) {
+                failed.clear();
+            }
+            failed.putIfAbsent(digest, 0L);
+            (isFirst ? LOG.atWarn() : LOG.atDebug())
                     .addKeyValue("image", key.image())
                     .addKeyValue("node", peer.name())
                     .addKeyValue("reason", failure.getMessage())
@@ -82,10 +92,8 @@ final class ImageCopier {
         String name = version.copyName(key.image());
         try {
             Directories.createPrivate(layout.blobs().directory());
-            var download = new ImageDownload(peer, key, content, destination.blobs(), layout.blobs());
-            String id = download.fetchDocuments(destination.architecture().get());
-            space.require(download.neededBytes(), isForPod);
-            space.require(download.fetchLayers(), isForPod);
+            var store = new ImageDownload.Store(local.blobs(), local.blobsOfRepository(key));
+            String id = download(new ImageDownload(peer, key, content, store, layout.blobs()), version, isForPod);
             boolean wasPresent = local.cri().imageStatus(id).isPresent();
             if (content.isPrivate() && !wasPresent) {
                 local.records().begin(name, key.namespace());
@@ -105,6 +113,24 @@ final class ImageCopier {
         } finally {
             Directories.delete(layout.directory());
         }
+    }
+
+    /** Returns the image's ID. */
+    private String download(ImageDownload download, ImageVersion version, boolean isForPod) throws IOException {
+        ImageParts parts = download.fetchDocuments(local.architecture().get());
+        long downloadBytes = download.downloadBytes(parts);
+        space.require(
+                Math.max(downloadBytes + download.importBytes(parts), failed.getOrDefault(version.digest(), 0L)),
+                isForPod);
+        download.fetchLayers(parts);
+        long importBytes = download.importBytes(parts);
+        try {
+            space.require(importBytes, isForPod);
+        } catch (IOException full) {
+            failed.put(version.digest(), downloadBytes + importBytes);
+            throw full;
+        }
+        return parts.id();
     }
 
     private void awaitListing(String reference) throws IOException, InterruptedException {

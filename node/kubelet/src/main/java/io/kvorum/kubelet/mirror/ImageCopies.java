@@ -1,6 +1,7 @@
 package io.kvorum.kubelet.mirror;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.client.Json;
 import io.kvorum.client.ObjectApi;
@@ -8,6 +9,7 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.image.ImagePlan;
 import io.kvorum.client.image.NodeImages;
 import io.kvorum.client.informer.Informer;
+import io.kvorum.client.objects.PodState;
 import io.kvorum.cri.CriException;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.client.ServerClient;
@@ -19,14 +21,12 @@ import io.kvorum.kubelet.image.ImagePulls;
 import io.kvorum.kubelet.image.RegistryPulls;
 import io.kvorum.kubelet.image.SiteImages;
 import io.kvorum.model.task.BackgroundTask;
-import io.kvorum.model.task.Backoff;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -51,10 +51,6 @@ public final class ImageCopies implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ImageCopies.class);
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
     private static final Duration WAITING_INTERVAL = Duration.ofSeconds(1);
-    private static final Backoff RETRY = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(2));
-
-    /** The room for an image whose size only its registry knows. */
-    private static final long UNKNOWN_IMAGE_BYTES = 512L << 20;
 
     /** All nodes receive each report, so their rate is bounded for the whole cluster. */
     private static final Duration REPORT_PAUSE_PER_NODE = Duration.ofMillis(200);
@@ -67,10 +63,7 @@ public final class ImageCopies implements AutoCloseable {
     /** @param importCommand empty if the runtime is not the embedded containerd */
     public record Parts(RegistryPulls registry, ImagePulls.SpareImages spare, List<String> importCommand) {}
 
-    private record Failure(ImagePlan.Wanted wanted, int count, long nextNanos) {}
-
     private final KubeletConfig config;
-    private final Parts runtime;
     private final ObjectApi api;
     private final Informer<Node> nodes;
     private final KeptImages kept;
@@ -79,10 +72,11 @@ public final class ImageCopies implements AutoCloseable {
     private final ImageCopier copier;
     private final CopyFinder finder;
     private final CopyEndpoint endpoint;
-    private final BackgroundTask copyTask = task("image-copies")
-            .every(this::untilNextCopy)
-            .deadline(Duration.ofDays(1))
-            .build(this::copyWanted);
+    private final EarlyPulls earlyPulls;
+    private final BackgroundTask copyTask;
+    /** A pull can take hours, which must not delay the copies. */
+    private final BackgroundTask pullTask;
+
     private final BackgroundTask reportTask =
             task("image-report").every(CHECK_INTERVAL).build(this::report);
 
@@ -92,32 +86,33 @@ public final class ImageCopies implements AutoCloseable {
     private volatile @Nullable ServerClient client;
     private volatile BooleanSupplier arePodsPulling = () -> false;
 
-    /** Belongs to the copy task. */
-    private final Map<ImagePlan.Key, Failure> failures = new HashMap<>();
-
     public ImageCopies(KubeletConfig config, Parts runtime, ObjectApi api, Informer<Node> nodes) {
         this.config = config;
-        this.runtime = runtime;
         this.api = api;
         this.nodes = nodes;
         Path root = config.paths().containerdRoot();
-        Blobs blobs = Blobs.of(config.paths());
         var turns = new PullTurns(config.identity().name());
         var peers = new PeerImages(
                 name -> runtime.importCommand().isEmpty() ? Optional.empty() : nodes.find(ObjectKey.ofCluster(name)),
                 this::client);
         this.kept = new KeptImages(config.paths().imagePlan());
-        this.local =
-                new LocalImages(runtime.registry().cri(), runtime.registry().records());
+        this.local = new LocalImages(
+                runtime.registry().cri(), runtime.registry().records(), Blobs.of(config.paths()), this::architecture);
         this.space = new CopySpace(root, config.limits().diskThresholds());
         this.copier = new ImageCopier(
-                local,
-                new ImageCopier.Destination(
-                        blobs, root.resolve("image-copies"), runtime.importCommand(), this::architecture),
-                space);
+                local, new ImageCopier.Destination(root.resolve("image-copies"), runtime.importCommand()), space);
         this.finder = new CopyFinder(
                 kept, local, runtime.spare(), new CopyFinder.Site(peers, turns, copier, this::expectsPlans));
-        this.endpoint = new CopyEndpoint(local, kept, turns, blobs);
+        this.endpoint = new CopyEndpoint(local, kept, turns);
+        this.earlyPulls = new EarlyPulls(
+                runtime.registry(), finder, space, config.images().pullDeadline());
+        this.copyTask = WantedLoop.build(
+                task("image-copies"),
+                kept,
+                wanted -> wanted.pull() == null && !wanted.sources().isEmpty() && isMissing(wanted.key()),
+                this::copy);
+        this.pullTask = WantedLoop.build(
+                task("early-pulls"), kept, wanted -> wanted.pull() != null && isMissing(wanted.key()), this::pull);
     }
 
     private static BackgroundTask.Builder task(String name) {
@@ -135,6 +130,7 @@ public final class ImageCopies implements AutoCloseable {
             LOG.atWarn().setCause(failure).log("failed to delete the files of an interrupted image copy");
         }
         copyTask.start();
+        pullTask.start();
         reportTask.start();
     }
 
@@ -179,19 +175,29 @@ public final class ImageCopies implements AutoCloseable {
             return;
         }
         copyTask.wake();
+        pullTask.wake();
         reportTask.wake();
         ServerJson.respondWithText(exchange, 200, "ok");
     }
 
     /** Returns the references of the images that the plan wants on this node. */
     public Set<String> references() {
-        return kept.plan().wanted().stream()
-                .map(ImagePlan.Wanted::key)
-                .flatMap(key -> kept
-                        .of(key)
+        return referencesOf(kept.plan().wanted().stream().map(ImagePlan.Wanted::key));
+    }
+
+    /** Returns the references of the images that these pods run or will run. */
+    public Set<String> referencesOf(List<Pod> pods) {
+        return referencesOf(pods.stream()
+                .filter(pod -> !PodState.isFinished(pod))
+                .flatMap(
+                        pod -> NodeImages.imagesOf(pod.getSpec()).stream().map(image -> ImagePlan.Key.of(pod, image))));
+    }
+
+    private Set<String> referencesOf(Stream<ImagePlan.Key> keys) {
+        return keys.filter(key -> ImageName.isValid(key.image()))
+                .map(key -> kept.of(key)
                         .map(run -> run.version().reference(key.image()))
-                        .or(() -> Optional.of(key.image()).filter(ImageName::isValid))
-                        .stream())
+                        .orElse(key.image()))
                 .collect(Collectors.toSet());
     }
 
@@ -205,43 +211,10 @@ public final class ImageCopies implements AutoCloseable {
         reportTask.wake();
     }
 
-    private void copyWanted() throws InterruptedException {
-        List<ImagePlan.Wanted> all = kept.plan().wanted();
-        failures.values().removeIf(failure -> !all.contains(failure.wanted()));
-        for (ImagePlan.Wanted wanted : all) {
-            Failure last = failures.get(wanted.key());
-            if (isSatisfied(wanted)) {
-                failures.remove(wanted.key());
-            } else if (last == null || System.nanoTime() - last.nextNanos() >= 0) {
-                awaitPods();
-                int count = last == null ? 1 : last.count() + 1;
-                fetch(wanted);
-                failures.put(
-                        wanted.key(),
-                        new Failure(
-                                wanted,
-                                count,
-                                System.nanoTime() + RETRY.after(count).toNanos()));
-                reportTask.wake();
-            }
-        }
-    }
-
-    private Duration untilNextCopy() {
-        return failures.values().stream()
-                .map(failure -> Duration.ofNanos(failure.nextNanos() - System.nanoTime()))
-                .map(wait -> wait.compareTo(WAITING_INTERVAL) > 0 ? wait : WAITING_INTERVAL)
-                .reduce(CHECK_INTERVAL, (one, other) -> one.compareTo(other) < 0 ? one : other);
-    }
-
-    private boolean isSatisfied(ImagePlan.Wanted wanted) {
-        if (wanted.sources().isEmpty() && wanted.pull() == null) {
-            return true;
-        }
-        ImagePlan.Key key = wanted.key();
+    private boolean isMissing(ImagePlan.Key key) {
         return finder.lastRun(key)
-                .map(run -> local.has(key, run.version()))
-                .orElseGet(() -> local.hasName(key) || finder.isBundled(key));
+                .map(run -> !local.has(key, run.version()))
+                .orElseGet(() -> !local.hasName(key) && !finder.isBundled(key));
     }
 
     private void awaitPods() throws InterruptedException {
@@ -250,34 +223,23 @@ public final class ImageCopies implements AutoCloseable {
         }
     }
 
-    private void fetch(ImagePlan.Wanted wanted) throws InterruptedException {
-        ImagePlan.Key key = wanted.key();
-        ImagePlan.Pull pull = wanted.pull();
+    private void copy(ImagePlan.Wanted wanted) throws InterruptedException {
+        awaitPods();
         if (wanted.run() != null) {
-            var _ = finder.hold(key, wanted.run(), false);
-        } else if (finder.obtain(key, false).isEmpty() && pull != null && ImageName.isValid(key.image())) {
-            pull(key, pull);
+            var _ = finder.hold(wanted.key(), wanted.run(), false);
+        } else {
+            var _ = finder.obtain(wanted.key(), false);
         }
+        reportTask.wake();
     }
 
-    private void pull(ImagePlan.Key key, ImagePlan.Pull pull) throws InterruptedException {
-        try {
-            space.require(UNKNOWN_IMAGE_BYTES, false);
-            finder.inTurn(
-                    key,
-                    () -> true,
-                    () -> runtime.registry()
-                            .pullWith(
-                                    pull.secrets(),
-                                    key.namespace(),
-                                    key.image(),
-                                    config.images().pullDeadline()));
-        } catch (IOException | CriException failure) {
-            (failures.containsKey(key) ? LOG.atDebug() : LOG.atWarn())
-                    .addKeyValue("image", key.image())
-                    .addKeyValue("reason", failure.getMessage())
-                    .log("failed to pull an image before its pod needs it");
+    private void pull(ImagePlan.Wanted wanted) throws InterruptedException {
+        awaitPods();
+        ImagePlan.Key key = wanted.key();
+        if (finder.obtain(key, false).isEmpty() && ImageName.isValid(key.image())) {
+            earlyPulls.pull(key, Objects.requireNonNull(wanted.pull()).secrets());
         }
+        reportTask.wake();
     }
 
     private void report() throws InterruptedException {
@@ -335,6 +297,7 @@ public final class ImageCopies implements AutoCloseable {
     @Override
     public void close() {
         copyTask.cancel();
+        pullTask.cancel();
         reportTask.close();
     }
 }

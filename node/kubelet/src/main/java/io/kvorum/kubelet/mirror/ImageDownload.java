@@ -1,7 +1,6 @@
 package io.kvorum.kubelet.mirror;
 
 import io.kvorum.client.image.ImagePlan;
-import io.kvorum.client.image.ImageVersion;
 import io.kvorum.kubelet.containerd.Blobs;
 import io.kvorum.model.Sha256;
 import java.io.IOException;
@@ -11,35 +10,34 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.List;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import java.util.Map;
+import java.util.Set;
 
-/** Collects the blobs of one image in a directory: from this node's store, or else from a peer, which is not trusted. Used once. */
+/** Collects the blobs of one image in a directory, from a peer that is not trusted. Used once. */
 final class ImageDownload {
-    private static final long MAX_DOCUMENT_BYTES = 4 << 20;
-    private static final int MAX_NESTING = 3;
-    private static final int MAX_LAYERS = 1000;
     private static final short GZIP = (short) 0x8b1f;
 
     /** The usual ratio of a layer's files to its blob. */
     private static final int EXPANSION = 2;
 
+    /**
+     * This node's blobs.
+     *
+     * @param reusable those that need no download. The peer must prove that it has any other, or it could obtain it by naming its digest.
+     */
+    record Store(Blobs blobs, Set<String> reusable) {}
+
     private final PeerImages.Peer peer;
     private final ImagePlan.Key key;
     private final Holding.Content content;
-    private final Blobs store;
+    private final Store store;
     private final Blobs staged;
-    private final List<String> added = new ArrayList<>();
-    private JsonNode manifest = JsonMapper.shared().missingNode();
 
-    ImageDownload(PeerImages.Peer peer, ImagePlan.Key key, Holding.Content content, Blobs store, Blobs staged) {
+    ImageDownload(PeerImages.Peer peer, ImagePlan.Key key, Holding.Content content, Store store, Blobs staged) {
         this.peer = peer;
         this.key = key;
         this.content = content;
@@ -47,55 +45,42 @@ final class ImageDownload {
         this.staged = staged;
     }
 
-    /** Fetches the manifest of this architecture and the configuration, and returns the image's ID. */
-    String fetchDocuments(String architecture) throws IOException {
-        manifest = document(content.target().digest());
-        for (int depth = 0; depth < MAX_NESTING && manifest.has("manifests"); depth++) {
-            manifest = document(manifest.path("manifests")
-                    .valueStream()
-                    .filter(each -> each.at("/platform/architecture")
-                                    .asString(architecture)
-                                    .equals(architecture)
-                            && each.at("/platform/os").asString("linux").equals("linux"))
-                    .findFirst()
-                    .map(each -> each.path("digest").asString(""))
-                    .orElseThrow(() -> new IOException("the image has no variant for " + architecture)));
-        }
-        String id = manifest.at("/config/digest").asString("");
-        if ((content.version().isImported() && !id.equals(content.version().digest()))
-                || manifest.path("layers").size() > MAX_LAYERS) {
+    /** Fetches the manifests and the configuration. */
+    ImageParts fetchDocuments(String architecture) throws IOException {
+        ImageParts parts = ImageParts.read(
+                content.target().digest(), architecture, digest -> fetch(digest, ImageParts.MAX_DOCUMENT_BYTES));
+        if (content.version().isImported()
+                && !parts.id().equals(content.version().digest())) {
             throw new IOException("the manifest does not describe this image");
         }
-        fetch(id, MAX_DOCUMENT_BYTES);
-        return id;
+        fetch(parts.id(), ImageParts.MAX_DOCUMENT_BYTES);
+        return parts;
     }
 
-    /** Estimates the space for the download, for its import, and for the unpacked layers. */
-    long neededBytes() {
-        return (2 + EXPANSION)
-                * manifest.path("layers")
-                        .valueStream()
-                        .filter(layer -> !isStored(layer.path("digest").asString("")))
-                        .mapToLong(ImageDownload::sizeOf)
-                        .sum();
+    long downloadBytes(ImageParts parts) {
+        return parts.layers().entrySet().stream()
+                .filter(layer -> !store.reusable().contains(layer.getKey()))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
     }
 
-    /** Returns the space that the import needs, now that the unpacked sizes are known. */
-    long fetchLayers() throws IOException {
-        added.clear();
-        for (JsonNode layer : manifest.path("layers")) {
-            fetch(layer.path("digest").asString(""), sizeOf(layer));
+    void fetchLayers(ImageParts parts) throws IOException {
+        for (Map.Entry<String, Long> layer : parts.layers().entrySet()) {
+            fetch(layer.getKey(), layer.getValue());
         }
+    }
+
+    /** Returns the space for the new blobs and their files. It is an estimate until the layers are here. */
+    long importBytes(ImageParts parts) throws IOException {
         long bytes = 0;
-        for (String digest : added) {
-            long size = Files.size(staged.file(digest));
-            bytes += size + Math.max(EXPANSION * size, declaredBytes(staged.file(digest)));
+        for (Map.Entry<String, Long> layer : parts.layers().entrySet()) {
+            if (Files.notExists(store.blobs().file(layer.getKey()))) {
+                Path file = staged.file(layer.getKey());
+                bytes += layer.getValue()
+                        + Math.max(EXPANSION * layer.getValue(), Files.exists(file) ? declaredBytes(file) : 0);
+            }
         }
         return bytes;
-    }
-
-    private static long sizeOf(JsonNode layer) {
-        return Math.clamp(layer.path("size").asLong(0), 0, 1L << 40);
     }
 
     /** A gzip file ends with the size of its content. */
@@ -108,39 +93,24 @@ final class ImageDownload {
         }
     }
 
-    private boolean isStored(String digest) {
-        return ImageVersion.isDigest(digest) && Files.exists(store.file(digest));
-    }
-
-    private JsonNode document(String digest) throws IOException {
-        fetch(digest, MAX_DOCUMENT_BYTES);
-        try (InputStream in = Files.newInputStream(staged.file(digest))) {
-            return JsonMapper.shared().readTree(in.readNBytes((int) MAX_DOCUMENT_BYTES));
-        }
-    }
-
-    private void fetch(String digest, long maxBytes) throws IOException {
-        if (!ImageVersion.isDigest(digest)) {
-            throw new IOException("the manifest has an invalid digest");
-        }
+    private Path fetch(String digest, long maxBytes) throws IOException {
         Path file = staged.file(digest);
         if (Files.exists(file)) {
-            return;
+            return file;
         }
-        try {
-            Files.createLink(file, store.file(digest));
-        } catch (NoSuchFileException _) {
-            String found = peer.download(key, content.version(), digest, (length, body) -> {
-                if (length < 0 || length > maxBytes) {
-                    throw new IOException("the blob %s has a wrong size".formatted(digest));
-                }
-                return write(body, file);
-            });
-            if (!found.equals(digest)) {
-                throw new IOException("the blob %s is damaged on node %s".formatted(digest, peer.name()));
+        if (store.reusable().contains(digest) && Files.exists(store.blobs().file(digest))) {
+            return Files.createLink(file, store.blobs().file(digest));
+        }
+        String found = peer.download(key, content.version(), digest, (length, body) -> {
+            if (length < 0 || length > maxBytes) {
+                throw new IOException("the blob %s has a wrong size".formatted(digest));
             }
-            added.add(digest);
+            return write(body, file);
+        });
+        if (!found.equals(digest)) {
+            throw new IOException("the blob %s is damaged on node %s".formatted(digest, peer.name()));
         }
+        return file;
     }
 
     private static String write(InputStream body, Path file) throws IOException {

@@ -4,14 +4,42 @@ import io.kvorum.client.image.ImagePlan;
 import io.kvorum.client.image.ImageReferences;
 import io.kvorum.client.image.ImageVersion;
 import io.kvorum.cri.CriClient;
+import io.kvorum.cri.ImageRecords;
 import io.kvorum.cri.runtime.Image;
+import io.kvorum.kubelet.containerd.Blobs;
 import io.kvorum.kubelet.image.ImageName;
 import io.kvorum.kubelet.image.PullRecords;
+import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
 
 /** The images in this node's runtime that a namespace may use. Thread-safe. */
-record LocalImages(CriClient cri, PullRecords records) {
+record LocalImages(CriClient cri, PullRecords records, Blobs blobs, Supplier<String> architecture) {
+    /** Returns no digest if the image's manifests are missing or invalid. */
+    Set<String> blobsOf(ImageRecords.Target image) {
+        try {
+            return ImageParts.read(image.digest(), architecture.get(), blobs::file)
+                    .digests()
+                    .collect(Collectors.toSet());
+        } catch (IOException | JacksonException _) {
+            return Set.of();
+        }
+    }
+
+    /** Returns the blobs of the versions of the key's repository that its namespace may use. */
+    Set<String> blobsOfRepository(ImagePlan.Key key) {
+        String repository = ImageReferences.repository(key.image());
+        return cri.records().all().entrySet().stream()
+                .filter(image -> ImageReferences.repository(image.getKey()).equals(repository))
+                .filter(image -> usable(key, image.getKey()).isPresent())
+                .flatMap(image -> blobsOf(image.getValue()).stream())
+                .collect(Collectors.toSet());
+    }
+
     boolean has(ImagePlan.Key key, ImageVersion version) {
         return usable(key, version.reference(key.image())).isPresent();
     }
