@@ -96,6 +96,7 @@ final class YearSite implements FaultSource, AutoCloseable {
         site.registry().configure(host);
         // A device sends to a node port, which the hardened settings restrict to loopback.
         site.run(host, """
+            sed -i /^edge-failover:/d /etc/rancher/k3s/config.yaml
             cat >/etc/rancher/k3s/config.yaml.d/site.yaml <<END
             backup-target: [peers, /mnt/usb]
             backup-restore-replaced: true
