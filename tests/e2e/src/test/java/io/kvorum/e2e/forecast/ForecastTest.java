@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -194,6 +195,11 @@ final class ForecastTest {
                     () -> client.resource(manifest).inNamespace("default").serverSideApply() != null);
         }
         var _ = holds(Duration.ofSeconds(40), () -> isAtRest(""));
+        // A full disk gets no copies of images, and the forecast has to be right in that state too.
+        var _ = holds(
+                Duration.ofSeconds(site.freePercent.isEmpty() ? 20 : 5),
+                () -> status().at("/failover/surviving").asInt(0) > 0
+                        && !status().at("/failover/atRisk").toString().contains("of its images"));
         if (!site.cordoned.isEmpty()) {
             patch(site.cordoned, "{\"spec\": {\"unschedulable\": true}}");
         }
@@ -244,7 +250,7 @@ final class ForecastTest {
         if (holds(RECOVERY_LIMIT, hasRecovered)) {
             // This gives the other workloads their chance, and a preemption the time to hit a workload that has
             // recovered.
-            var _ = holds(Duration.ofSeconds(10), () -> isAtRest(site.victim));
+            var _ = holds(Duration.ofSeconds(10), lasting(() -> isAtRest(site.victim)));
             var _ = holds(RECOVERY_LIMIT, hasRecovered);
         }
         Set<String> running = stable(() -> available(site.victim), _ -> true, Duration.ZERO);
@@ -361,6 +367,18 @@ final class ForecastTest {
         } catch (AssertionError _) {
             return false;
         }
+    }
+
+    /** Bridges the moment between an eviction and the creation of the replacement. */
+    private static BooleanSupplier lasting(BooleanSupplier condition) {
+        var falseAtNanos = new AtomicLong(System.nanoTime());
+        return () -> {
+            if (!condition.getAsBoolean()) {
+                falseAtNanos.set(System.nanoTime());
+            }
+            return System.nanoTime() - falseAtNanos.get()
+                    > Duration.ofSeconds(2).toNanos();
+        };
     }
 
     /** Requests fail during an election. */
