@@ -1,5 +1,6 @@
 package io.kvorum.client;
 
+import io.kvorum.http.client.ServerJson;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.http.LocalCall;
@@ -30,8 +31,9 @@ public final class NodeProxyRequest {
         return send(client, method, path, new byte[0], maxBytes);
     }
 
-    public static void put(KubernetesClient client, String path, byte[] body) {
-        send(client, "PUT", path, body, MAX_BYTES);
+    /** Sends the message as {@link ServerJson}. */
+    public static void put(KubernetesClient client, String path, Object message) {
+        send(client, "PUT", path, ServerJson.write(message), MAX_BYTES);
     }
 
     private static String send(KubernetesClient client, String method, String path, byte[] body, int maxBytes) {

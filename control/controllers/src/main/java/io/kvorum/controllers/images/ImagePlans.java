@@ -123,7 +123,7 @@ public final class ImagePlans implements AutoCloseable {
                 : REPEAT;
         try {
             String path = "/api/v1/nodes/%s/proxy/%s".formatted(node.name(), ImagePlan.ENDPOINT);
-            NodeProxyRequest.put(client, path, ServerJson.write(withPullSecrets(assignment.plan())));
+            NodeProxyRequest.put(client, path, withPullSecrets(assignment.plan()));
         } catch (KubernetesClientException failure) {
             // The node's report then lacks the images, and the status names the workloads at risk.
             LOG.atDebug().addKeyValue("node", node.name()).setCause(failure).log("failed to send an image plan");

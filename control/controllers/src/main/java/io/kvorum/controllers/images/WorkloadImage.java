@@ -145,7 +145,7 @@ final class WorkloadImage {
                                 && "Never".equals(each.getPullPolicy()));
     }
 
-    /** Returns true if whoever chooses the image gains access to a host or to the cluster. */
+    /** Returns true if the image has access to a host or to the cluster. */
     boolean isPrivileged() {
         PodSpec pod = Objects.requireNonNull(model).spec();
         return key.namespace().equals("kube-system")
