@@ -1,9 +1,9 @@
 package io.kvorum.client;
 
-import io.kvorum.http.client.ServerJson;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.http.LocalCall;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.task.BoundedCall;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,5 @@
 package io.kvorum.status.forecast;
 
-import io.kvorum.status.StatusJson;
 import io.kvorum.status.workload.Replicas;
 import io.kvorum.supervisor.ClusterApi;
 import java.io.IOException;
@@ -87,6 +86,6 @@ public record Forecast(Set<String> surviving, Set<String> covered, List<Risk> ri
                 "covered",
                 String.join(" ", covered),
                 "risks",
-                StatusJson.tree(risks).toString());
+                JsonMapper.shared().writeValueAsString(risks));
     }
 }

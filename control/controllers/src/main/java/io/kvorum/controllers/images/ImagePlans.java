@@ -14,7 +14,6 @@ import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.NodeState;
 import io.kvorum.client.reconcile.ControlLoop;
 import io.kvorum.client.reconcile.Result;
-import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.model.task.Backoff;
 import java.time.Duration;

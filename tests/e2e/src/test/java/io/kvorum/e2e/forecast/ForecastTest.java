@@ -70,8 +70,8 @@ final class ForecastTest {
 
     private final List<String> wrong = new ArrayList<>();
     private String observer = "h1";
-    private int saidToSurvive;
-    private int saidToFail;
+    private int forecastToSurvive;
+    private int forecastToFail;
     private int falseAlarms;
 
     @BeforeAll
@@ -134,7 +134,7 @@ final class ForecastTest {
     }
 
     @Test
-    void noWorkloadThatWasSaidToSurviveFails() {
+    void noWorkloadThatWasForecastToSurviveFails() {
         long first = Math.floorMod(Long.getLong("test.seed", 1), 1_000_000);
         int sites = Integer.getInteger("forecast.sites", 5);
         long millicores = Quantity.getAmountInBytes(
@@ -149,18 +149,20 @@ final class ForecastTest {
             create(site);
             String result = compare(site);
             System.out.printf(
-                    "site %d: %s; %d s. Totals of %d sites: %d of %d said to survive failed, %d of %d said to fail survived%n",
+                    "site %d: %s; %d s. Totals of %d sites: %d of %d forecast to survive failed, %d of %d forecast to fail survived%n",
                     seed,
                     result,
                     Duration.ofNanos(System.nanoTime() - began).toSeconds(),
                     seed - first + 1,
                     wrong.size(),
-                    saidToSurvive,
+                    forecastToSurvive,
                     falseAlarms,
-                    saidToFail);
+                    forecastToFail);
         }
-        assertThat(wrong).as("workloads that were said to survive and failed").isEmpty();
-        assertThat(saidToSurvive).isPositive();
+        assertThat(wrong)
+                .as("workloads that were forecast to survive and failed")
+                .isEmpty();
+        assertThat(forecastToSurvive).isPositive();
     }
 
     private void clear() {
@@ -213,7 +215,7 @@ final class ForecastTest {
                 .equals(hasPressure ? List.of("node.kubernetes.io/disk-pressure") : List.of());
     }
 
-    /** The workloads that are said to survive the loss of any host, and the reasons of those at risk from the loss of the victim. */
+    /** The workloads that are forecast to survive the loss of any host, and the reasons of those at risk from the loss of the victim. */
     private record Prediction(
             Set<String> surviving, Map<String, String> failing, boolean isComplete, List<String> pods) {}
 
@@ -236,8 +238,8 @@ final class ForecastTest {
                 .filter(host -> !host.equals(site.victim))
                 .findFirst()
                 .orElseThrow();
-        Prediction said = stable(() -> prediction(site), Prediction::isComplete, STABLE);
-        Set<String> moving = new TreeSet<>(said.surviving());
+        Prediction predicted = stable(() -> prediction(site), Prediction::isComplete, STABLE);
+        Set<String> moving = new TreeSet<>(predicted.surviving());
         moving.removeAll(available(site.victim));
         registry.setAway(true);
         lab.powerOff(site.victim);
@@ -246,7 +248,7 @@ final class ForecastTest {
                 "the detection of the outage",
                 () -> !Readiness.isNodeReady(
                         clients.get(observer).nodes().withName(site.victim).get()));
-        BooleanSupplier hasRecovered = () -> available(site.victim).containsAll(said.surviving());
+        BooleanSupplier hasRecovered = () -> available(site.victim).containsAll(predicted.surviving());
         if (holds(RECOVERY_LIMIT, hasRecovered)) {
             // This gives the other workloads their chance, and a preemption the time to hit a workload that has
             // recovered.
@@ -254,35 +256,35 @@ final class ForecastTest {
             var _ = holds(RECOVERY_LIMIT, hasRecovered);
         }
         Set<String> running = stable(() -> available(site.victim), _ -> true, Duration.ZERO);
-        List<String> failed = said.surviving().stream()
+        List<String> failed = predicted.surviving().stream()
                 .filter(name -> !running.contains(name))
                 .toList();
-        Map<String, String> survived = new TreeMap<>(said.failing());
+        Map<String, String> survived = new TreeMap<>(predicted.failing());
         survived.keySet().retainAll(running);
         if (!failed.isEmpty()) {
             System.out.printf(
-                    "%s%nbefore: %s%nafter: %s%n", String.join("---\n", site.manifests), said.pods(), states());
+                    "%s%nbefore: %s%nafter: %s%n", String.join("---\n", site.manifests), predicted.pods(), states());
             System.out.println(cluster.tryKubectl(observer, "get", "events", "--field-selector=type=Warning")
                     .out());
             lab.keepLogs("ForecastTest." + site.seed);
         }
         wrong.addAll(failed);
-        saidToSurvive += said.surviving().size();
-        saidToFail += said.failing().size();
+        forecastToSurvive += predicted.surviving().size();
+        forecastToFail += predicted.failing().size();
         falseAlarms += survived.size();
 
         lab.powerOn(site.victim);
         site.freePercent.keySet().forEach(host -> disk(host).free());
         cluster.startAgain(site.victim);
         registry.setAway(false);
-        return "%s off, free disk space %s; %d said to survive, %d of them by moving, failed %s; %d said to fail, survived %s"
+        return "%s off, free disk space %s; %d forecast to survive, %d of them by moving, failed %s; %d forecast to fail, survived %s"
                 .formatted(
                         site.victim,
                         site.freePercent,
-                        said.surviving().size(),
+                        predicted.surviving().size(),
                         moving.size(),
                         failed,
-                        said.failing().size(),
+                        predicted.failing().size(),
                         survived);
     }
 
