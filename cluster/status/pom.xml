@@ -61,10 +61,6 @@
     </dependency>
     <dependency>
       <groupId>io.kvorum</groupId>
-      <artifactId>scheduler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kvorum</groupId>
       <artifactId>membership</artifactId>
     </dependency>
     <dependency>

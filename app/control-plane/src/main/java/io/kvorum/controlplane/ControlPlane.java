@@ -173,7 +173,8 @@ public final class ControlPlane {
     }
 
     private LeaderTasks.Configs leaderConfigs(Supplier<ApiServerNames> serverNames) {
-        ControllersConfig controllers = ControllersConfig.defaults(
+        ControllersConfig controllers = settings.failOver()
+                .applyTo(ControllersConfig.defaults(
                         certificates.serverCaPem(),
                         new ClusterSigners(
                                 certificates.serverCa(),
@@ -181,10 +182,10 @@ public final class ControlPlane {
                                 serverNames,
                                 ControllerArguments.signingDuration(
                                         settings.arguments().controllers())),
-                        settings.network().clusterCidrs())
+                        settings.network().clusterCidrs()))
                 .withServiceCidrs(settings.network().serviceCidrs());
         return new LeaderTasks.Configs(
-                ControllerArguments.apply(controllers, settings.arguments(), settings.failOver()),
+                ControllerArguments.apply(controllers, settings.arguments()),
                 new SchedulerConfig(
                         SchedulerFile.profiles(settings.arguments().scheduler()),
                         new SecureRandom(),

@@ -6,7 +6,6 @@ import io.kvorum.certificates.revocation.NodeRevocations;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.server.site.SiteStartup;
-import io.kvorum.status.StatusService;
 import io.kvorum.supervisor.ServerComponent;
 import io.kvorum.volumes.VolumeService;
 
@@ -20,5 +19,4 @@ record Serving(
         NodeRevocations revocations,
         BackupStartup.Components backups,
         VolumeService volumes,
-        SiteStartup site,
-        StatusService status) {}
+        SiteStartup site) {}

@@ -1,7 +1,6 @@
 package io.kvorum.status;
 
 import io.kvorum.model.health.HealthProblem;
-import io.kvorum.status.forecast.Failover;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -19,7 +18,6 @@ import tools.jackson.databind.JsonNode;
  * @param health as in the status; a listing adds {@code silent} and {@code invalid}
  * @param version the versions of the nodes, separated by commas
  * @param oldestVolumeBackup null if no volume has a backup
- * @param failover null if it is unknown
  * @param problems the kinds of its problems
  */
 public record SiteSummary(
@@ -34,20 +32,8 @@ public record SiteSummary(
         @Nullable Instant lastBackup,
         @Nullable Instant oldestVolumeBackup,
         int volumesWithoutBackup,
-        @Nullable Survivors failover,
         List<String> problems) {
     private static final int MAX_PROBLEMS = 10;
-
-    /** The number of workloads, and of those that survive the loss of any host. */
-    public record Survivors(int total, int surviving) {
-        public static @Nullable Survivors of(ClusterStatus status) {
-            JsonNode json = status.field(Failover.FIELD);
-            return json.isObject()
-                    ? new Survivors(
-                            json.path("total").asInt(0), json.path("surviving").asInt(0))
-                    : null;
-        }
-    }
 
     public SiteSummary {
         site = plain(site);
@@ -87,7 +73,6 @@ public record SiteSummary(
                         .orElse(null),
                 times(volumes.stream(), "time").min(Comparator.naturalOrder()).orElse(null),
                 volumes.size() - (int) times(volumes.stream(), "time").count(),
-                Survivors.of(status),
                 status.problemDetails().stream()
                         .map(HealthProblem::kind)
                         .distinct()
@@ -123,7 +108,6 @@ public record SiteSummary(
                 lastBackup,
                 oldestVolumeBackup,
                 volumesWithoutBackup,
-                failover,
                 problems);
     }
 }

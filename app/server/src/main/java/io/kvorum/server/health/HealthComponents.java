@@ -43,11 +43,6 @@ public final class HealthComponents {
         return components;
     }
 
-    /** @param components a result of {@link #create} */
-    public static StatusService statusOf(List<ServerComponent> components) {
-        return (StatusService) components.getFirst();
-    }
-
     private static NotificationService notifications(ServerContext context, StatusService status) {
         ServerConfig config = context.config();
         var server = new NotificationService.LocalServer(

@@ -64,6 +64,7 @@ class NodeBootstrapTest {
                         false,
                         false,
                         true,
+                        false,
                         true,
                         true,
                         true,

@@ -1,6 +1,7 @@
 package io.kvorum.controllers.job;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
@@ -259,7 +260,14 @@ final class JobSync {
     }
 
     private void removeFinalizer(Pod pod) {
-        Jobs.release(context.api(), pod);
+        context.api()
+                .change(
+                        pod,
+                        live -> new PodBuilder(live)
+                                .editMetadata()
+                                .removeFromFinalizers(Jobs.FINALIZER)
+                                .endMetadata()
+                                .build());
         memory.recordRelease(pod);
     }
 

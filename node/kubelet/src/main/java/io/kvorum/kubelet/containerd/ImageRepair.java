@@ -1,6 +1,5 @@
 package io.kvorum.kubelet.containerd;
 
-import io.kvorum.client.image.ImageReferences;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.ImageRecords;
 import io.kvorum.cri.runtime.Image;
@@ -86,7 +85,7 @@ public final class ImageRepair {
     /** Pods get a removed image back from its archive, but containerd can only pull the pause image. */
     public void restorePauseImage() {
         if (cri.imageStatus(settings.pauseImage()).isEmpty()) {
-            archives.importAgain(ImageReferences.fullName(settings.pauseImage())::equals);
+            archives.importAgain(ImageArchive.fullName(settings.pauseImage())::equals);
         }
     }
 

@@ -139,7 +139,8 @@ final class NftTableBuilder {
         outside.nodePort().ifPresent(port -> nodePorts.putIfAbsent(nodePort(rule, port), own.outsideVerdict()));
         String balanced = own.balancerVerdict();
         for (String each : outside.balancerAddresses()) {
-            boolean isOwn = config.isOwn(each);
+            boolean isOwn = each.equals(config.nodeAddress())
+                    || config.externalAddresses().contains(each);
             if (!isOwn || scope.allows(each)) {
                 addresses.putIfAbsent(rule.listener(each), balanced);
             }

@@ -20,8 +20,7 @@ record UdpListener(String address, int port) {
     record Target(String address, int port) {}
 
     /** Returns the valid targets of each listener. */
-    static Map<UdpListener, Set<Target>> targets(
-            List<ServicePortRules> rules, List<HostPort> hostPorts, ProxyConfig config) {
+    static Map<UdpListener, Set<Target>> targets(List<ServicePortRules> rules, List<HostPort> hostPorts) {
         Map<UdpListener, Set<Target>> targets = new HashMap<>();
         for (ServicePortRules rule : rules) {
             if (rule.protocol().equals("udp")) {
@@ -30,9 +29,6 @@ record UdpListener(String address, int port) {
                         .collect(Collectors.toSet());
                 rule.addresses().forEach(address -> add(targets, address, rule.port(), backends));
                 rule.outside().nodePort().ifPresent(port -> add(targets, "", port, backends));
-                if (rule.outside().balancerAddresses().stream().anyMatch(config::isOwn)) {
-                    add(targets, "", rule.port(), backends);
-                }
             }
         }
         hostPorts.stream()

@@ -34,6 +34,7 @@ class NodeProblemsTest {
     @BeforeAll
     static void start() {
         CLUSTER.form(List.of("h1"));
+        Distribution.provideImages(LAB, "h2");
         startAgent();
         Await.until(
                 "the probes of both nodes",

@@ -46,7 +46,6 @@ final class PackageScriptsTest extends ScriptFixture {
                 "nftables",
                 "containerd",
                 "containernetworking-plugins",
-                "docker-registry",
                 "etcd-server",
                 "xfsprogs",
                 "postgresql",
@@ -54,8 +53,7 @@ final class PackageScriptsTest extends ScriptFixture {
                 "prometheus-alertmanager");
         program("archive/prometheus-alertmanager/usr/bin/prometheus-alertmanager", "");
 
-        needPackages("lab runtime clients disks databases monitoring registry docs")
-                .expectSuccess();
+        needPackages("lab runtime clients disks databases monitoring docs").expectSuccess();
 
         assertThat(calls())
                 .filteredOn(call -> call.contains(" -y "))

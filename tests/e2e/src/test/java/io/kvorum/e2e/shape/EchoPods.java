@@ -2,6 +2,7 @@ package io.kvorum.e2e.shape;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.ScriptedCluster;
 import io.kvorum.model.UrlHost;
@@ -14,6 +15,7 @@ final class EchoPods extends ScriptedCluster {
     }
 
     void startAgent(String host, String url) {
+        Distribution.provideImages(lab, host);
         start(host, "agent", "--server", url, "--token", cluster.token(server));
     }
 

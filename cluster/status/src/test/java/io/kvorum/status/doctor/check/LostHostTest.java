@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.Json;
-import io.kvorum.client.failover.FailoverRules;
 import io.kvorum.model.health.HealthProblem.Severity;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.status.StatusJson;
@@ -199,8 +198,7 @@ class LostHostTest {
                         pod("cache-0", "StatefulSet"),
                         pod("web", "ReplicaSet"),
                         pod("logs", "DaemonSet")),
-                List.of("shop/data-ledger-0"),
-                FailoverRules.of(List.of()));
+                List.of("shop/data-ledger-0"));
     }
 
     private static Pod pod(String name, String controller) {
