@@ -32,6 +32,18 @@
       <artifactId>pki</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Reads the annotations of nodes. Its HTTP libraries must not replace those of the clients under test. -->
+    <dependency>
+      <groupId>io.kvorum</groupId>
+      <artifactId>client</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- An S3 server for lab hosts. It runs in a separate process. -->
     <dependency>
       <groupId>org.gaul</groupId>

@@ -36,7 +36,11 @@ final class LocalRequest {
 
     /** Returns the response before its body has been read. */
     LocalCall.Response open(String method, String path, String accept) throws IOException {
-        return http.call(method, path, new Headers().add("User-Agent", program).add("Accept", accept), new byte[0]);
+        return open(method, path, accept, new byte[0]);
+    }
+
+    LocalCall.Response open(String method, String path, String accept, byte[] body) throws IOException {
+        return http.call(method, path, new Headers().add("User-Agent", program).add("Accept", accept), body);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.kvorum.client;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.kvorum.http.LocalCall;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.task.BoundedCall;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,9 +28,19 @@ public final class NodeProxyRequest {
     }
 
     public static String send(KubernetesClient client, String method, String path, int maxBytes) {
+        return send(client, method, path, new byte[0], maxBytes);
+    }
+
+    /** Sends the message as {@link ServerJson}. */
+    public static void put(KubernetesClient client, String path, Object message) {
+        send(client, "PUT", path, ServerJson.write(message), MAX_BYTES);
+    }
+
+    private static String send(KubernetesClient client, String method, String path, byte[] body, int maxBytes) {
         LocalRequest local = Objects.requireNonNull(LocalRequest.of(client), "the client must be in-process");
         try {
-            return BoundedCall.start(DEADLINE, () -> read(local, method, path, maxBytes))
+            return BoundedCall.start(
+                            DEADLINE, () -> read(local.open(method, path, "*/*", body), method + " " + path, maxBytes))
                     .result();
         } catch (ExecutionException e) {
             throw switch (e.getCause()) {
@@ -44,14 +55,14 @@ public final class NodeProxyRequest {
         }
     }
 
-    private static String read(LocalRequest local, String method, String path, int maxBytes) throws IOException {
-        try (LocalCall.Response response = local.open(method, path, "*/*")) {
+    private static String read(LocalCall.Response response, String request, int maxBytes) throws IOException {
+        try (response) {
             byte[] body = response.body().readNBytes(maxBytes + 1);
             if (body.length > maxBytes) {
                 throw new IOException("the response is longer than %d bytes".formatted(maxBytes));
             }
             if (response.status() != 200) {
-                throw LocalRequest.rejected(method + " " + path, response.status(), body);
+                throw LocalRequest.rejected(request, response.status(), body);
             }
             return new String(body, StandardCharsets.UTF_8);
         }

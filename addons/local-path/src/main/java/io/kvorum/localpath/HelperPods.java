@@ -24,7 +24,9 @@ import tools.jackson.databind.node.ObjectNode;
  * Thread-safe; a failure is thrown.
  */
 final class HelperPods {
-    private static final String IMAGE = "rancher/mirrored-library-busybox:1.36.1";
+    /** Has BusyBox, and is bundled with every node, so that volumes need no registry. */
+    private static final String IMAGE = "rancher/k3s:v1.28.5-k3s1";
+
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 

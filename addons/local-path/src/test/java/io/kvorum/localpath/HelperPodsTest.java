@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.objects.PodState;
+import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,6 +57,10 @@ class HelperPodsTest {
         finishTeardown(volume, "Failed");
         assertThat(api.find(PersistentVolume.class, volume)).isPresent();
         Pod pod = finishTeardown(volume, "Succeeded");
+        assertThat(Path.of("../../dist/images/build"))
+                .as("the recipe of the bundled images")
+                .content()
+                .contains("--name " + pod.getSpec().getContainers().getFirst().getImage() + " ");
 
         eventually(() -> assertThat(api.find(PersistentVolume.class, volume)).isEmpty());
         assertThat(pod.getSpec().getNodeName()).isEqualTo("a");

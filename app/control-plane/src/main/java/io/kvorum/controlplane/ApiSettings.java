@@ -45,10 +45,10 @@ public record ApiSettings(
             .withDefault(LIMITS.requestTimeout().toSeconds() + "s");
     private static final ComponentArgument NOT_READY = ComponentArgument.of(
                     "default-not-ready-toleration-seconds", "integer", "Default toleration of the not-ready taint")
-            .withComputedDefault(FailoverProfile.describe(FailoverProfile::podsStay, ""));
+            .withDefault(NodeTolerationDefaults.STANDARD.notReadySeconds());
     private static final ComponentArgument UNREACHABLE = ComponentArgument.of(
                     "default-unreachable-toleration-seconds", "integer", "Default toleration of the unreachable taint")
-            .withComputedDefault(FailoverProfile.describe(FailoverProfile::podsStay, ""));
+            .withDefault(NodeTolerationDefaults.STANDARD.unreachableSeconds());
     private static final ComponentArgument EVENT_TTL = ComponentArgument.of(
                     "event-ttl", "duration", "Time to keep Events; 0s keeps them indefinitely")
             .withDefault("1h")
@@ -82,16 +82,13 @@ public record ApiSettings(
         ArgumentValues arguments =
                 ArgumentValues.ofApiServer(settings.arguments().apiServer());
 
-        NodeTolerationDefaults lostNodes = settings.failOver().lostNodes();
         return new ApiSettings(
                 new ApiServerConfig.Limits(
                         arguments.number(MAX_READING),
                         arguments.number(MAX_MUTATING),
                         arguments.duration(REQUEST_TIMEOUT)),
                 new AdmissionSettings(
-                        new NodeTolerationDefaults(
-                                arguments.number(NOT_READY.withDefault(lostNodes.notReadySeconds())),
-                                arguments.number(UNREACHABLE.withDefault(lostNodes.unreachableSeconds()))),
+                        tolerations(arguments),
                         AdmissionArguments.podSecurity(arguments),
                         settings.advertised().getAddress().isLoopbackAddress(),
                         settings::isClusterAddress,
@@ -101,6 +98,10 @@ public record ApiSettings(
                 ServiceAccountArguments.overrides(arguments),
                 AuthorizationArguments.webhook(arguments),
                 arguments.duration(EVENT_TTL));
+    }
+
+    static NodeTolerationDefaults tolerations(ArgumentValues arguments) {
+        return new NodeTolerationDefaults(arguments.number(NOT_READY), arguments.number(UNREACHABLE));
     }
 
     /** Returns the TLS rules of the API port. */

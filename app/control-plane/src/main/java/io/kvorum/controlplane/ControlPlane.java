@@ -173,8 +173,7 @@ public final class ControlPlane {
     }
 
     private LeaderTasks.Configs leaderConfigs(Supplier<ApiServerNames> serverNames) {
-        ControllersConfig controllers = settings.failOver()
-                .applyTo(ControllersConfig.defaults(
+        ControllersConfig controllers = ControllersConfig.defaults(
                         certificates.serverCaPem(),
                         new ClusterSigners(
                                 certificates.serverCa(),
@@ -182,10 +181,10 @@ public final class ControlPlane {
                                 serverNames,
                                 ControllerArguments.signingDuration(
                                         settings.arguments().controllers())),
-                        settings.network().clusterCidrs()))
+                        settings.network().clusterCidrs())
                 .withServiceCidrs(settings.network().serviceCidrs());
         return new LeaderTasks.Configs(
-                ControllerArguments.apply(controllers, settings.arguments()),
+                ControllerArguments.apply(controllers, settings.arguments(), settings.failOver()),
                 new SchedulerConfig(
                         SchedulerFile.profiles(settings.arguments().scheduler()),
                         new SecureRandom(),

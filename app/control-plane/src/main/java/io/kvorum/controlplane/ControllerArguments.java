@@ -25,7 +25,7 @@ public final class ControllerArguments {
                     "node-monitor-grace-period",
                     "duration",
                     "Time without a heartbeat before a node is marked unreachable")
-            .withComputedDefault(FailoverProfile.describe(FailoverProfile::nodeGrace, "s"));
+            .withDefault(ControllersConfig.NODE_MONITOR_GRACE.toSeconds() + "s");
     private static final ComponentArgument MASK =
             ComponentArgument.of("node-cidr-mask-size", "integer", "Prefix length of each node's pod CIDR");
     private static final ComponentArgument MASK_IPV4 =
@@ -109,9 +109,13 @@ public final class ControllerArguments {
 
     private ControllerArguments() {}
 
-    static ControllersConfig apply(ControllersConfig config, ControlPlaneSettings.Arguments all) {
+    static ControllersConfig apply(
+            ControllersConfig config, ControlPlaneSettings.Arguments all, FailoverProfile failOver) {
         var arguments = new ArgumentValues(FLAG, all.controllers());
         Set<OptionalController> disabled = new HashSet<>(ControllerSelection.disabled(arguments));
+        if (failOver == FailoverProfile.OFF) {
+            disabled.add(OptionalController.REPLICA_SPREAD);
+        }
         if (all.hasCloudLoadBalancers()) {
             disabled.add(OptionalController.LOAD_BALANCER_CLEANUP);
         }
@@ -129,9 +133,13 @@ public final class ControllerArguments {
                                 .orElse(config.nodeMaskIpv4()),
                         nodeMask(arguments, config.clusterCidrs(), IpFamily.IPV6)
                                 .orElse(config.nodeMaskIpv6()))
-                .withNodeMonitorGrace(grace(arguments).orElse(config.nodeMonitorGrace()))
+                .withNodeMonitorGrace(grace(all.controllers()))
                 .withTuning(new ControllersConfig.Tuning(
-                        terminatedPods(arguments), arguments.duration(MONITOR_PERIOD), autoscaler, disabled));
+                        terminatedPods(arguments),
+                        arguments.duration(MONITOR_PERIOD),
+                        autoscaler,
+                        disabled,
+                        failOver.heldTolerationSeconds(all.apiServer())));
     }
 
     static Duration signingDuration(Map<String, String> values) {
@@ -181,7 +189,7 @@ public final class ControllerArguments {
         for (IpFamily family : IpFamily.values()) {
             var _ = nodeMask(arguments, clusterCidrs, family);
         }
-        var _ = grace(arguments);
+        var _ = grace(values);
     }
 
     private static Optional<Integer> nodeMask(ArgumentValues arguments, List<String> clusterCidrs, IpFamily family) {
@@ -205,9 +213,7 @@ public final class ControllerArguments {
         return Optional.of(mask);
     }
 
-    private static Optional<Duration> grace(ArgumentValues arguments) {
-        return arguments.isSet(GRACE)
-                ? Optional.of(arguments.parse(GRACE, "a duration such as 40s", GoDuration::parse))
-                : Optional.empty();
+    static Duration grace(Map<String, String> values) {
+        return new ArgumentValues(FLAG, values).parse(GRACE, "a duration such as 40s", GoDuration::parse);
     }
 }

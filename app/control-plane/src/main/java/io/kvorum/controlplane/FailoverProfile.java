@@ -2,57 +2,40 @@ package io.kvorum.controlplane;
 
 import io.kvorum.apiserver.admission.plugin.NodeTolerationDefaults;
 import io.kvorum.controllers.manager.ControllersConfig;
-import java.time.Duration;
+import io.kvorum.model.argument.ArgumentValues;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.Set;
 
-/**
- * Timings that determine how soon a failed node's pods are rescheduled. Immutable.
- *
- * @param leaseRenewal the interval at which a node renews its Lease
- * @param nodeGrace the time without a renewal before the node is marked unreachable
- * @param podsStay the default toleration of pods for such a node
- * @param hostSilence the time without a response to probes before a host counts as down; empty if only heartbeats count
- */
-public record FailoverProfile(
-        Duration leaseRenewal, Duration nodeGrace, Duration podsStay, Optional<Duration> hostSilence) {
-    private static final Logger LOG = LoggerFactory.getLogger(FailoverProfile.class);
+/** The states of {@code --edge-failover}. Heartbeats keep upstream's timings in all, because they also stop while Kvorum restarts. */
+public enum FailoverProfile {
+    /** Two or more servers confirm an outage within seconds. */
+    DEFAULT,
+    /** A single server does so too, and a longer grace period does not prevent it. */
+    ON,
+    /** Upstream's behaviour: every pod is evicted when its toleration expires. */
+    OFF;
 
-    /** Upstream's timings: a short outage moves no pods, and failover after a power loss takes six minutes. */
-    private static final FailoverProfile STANDARD = new FailoverProfile(
-            Duration.ofSeconds(10), Duration.ofSeconds(40), Duration.ofMinutes(5), Optional.empty());
-
-    /**
-     * For a small site that must keep running when a host fails. The limit allows for a network interruption of 3 s and the ARP retry
-     * after it. Heartbeats keep upstream's timings, because they also stop while Kvorum restarts.
-     */
-    private static final FailoverProfile EDGE = new FailoverProfile(
-            STANDARD.leaseRenewal, STANDARD.nodeGrace, STANDARD.podsStay, Optional.of(Duration.ofMillis(4500)));
-
-    public static FailoverProfile of(boolean isEdge) {
-        return isEdge ? EDGE : STANDARD;
+    public static FailoverProfile of(Optional<Boolean> flag) {
+        return flag.map(isOn -> isOn ? ON : OFF).orElse(DEFAULT);
     }
 
-    /** Describes a default in seconds, for the flags reference. */
-    static String describe(Function<FailoverProfile, Duration> setting, String unit) {
-        return setting.apply(STANDARD).toSeconds() + unit;
+    /** An administrator who extends the grace period wants pods to outlast short outages. */
+    public boolean reportsOutages(Map<String, String> controllerArguments) {
+        return switch (this) {
+            case DEFAULT ->
+                ControllerArguments.grace(controllerArguments).compareTo(ControllersConfig.NODE_MONITOR_GRACE) <= 0;
+            case ON -> true;
+            case OFF -> false;
+        };
     }
 
-    ControllersConfig applyTo(ControllersConfig config) {
-        return config.withNodeMonitorGrace(nodeGrace);
-    }
-
-    NodeTolerationDefaults lostNodes() {
-        int seconds = (int) podsStay.toSeconds();
-        return new NodeTolerationDefaults(seconds, seconds);
-    }
-
-    /** Logs the profile, unless it is the default. */
-    public void announce() {
-        hostSilence.ifPresent(limit -> LOG.atInfo()
-                .addKeyValue("duration", limit)
-                .log("fast pod failover is enabled: a network outage of this length also evicts pods"));
+    /** See {@link ControllersConfig.Tuning}. */
+    Set<Long> heldTolerationSeconds(Map<String, String> apiServerArguments) {
+        NodeTolerationDefaults defaults = ApiSettings.tolerations(ArgumentValues.ofApiServer(apiServerArguments));
+        return this == OFF
+                ? Set.of()
+                : Set.copyOf(List.of((long) defaults.notReadySeconds(), (long) defaults.unreachableSeconds()));
     }
 }

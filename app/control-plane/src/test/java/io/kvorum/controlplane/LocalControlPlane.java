@@ -90,7 +90,7 @@ public final class LocalControlPlane implements AutoCloseable {
                 api,
                 ClusterNetwork.STANDARD,
                 _ -> false,
-                FailoverProfile.of(false),
+                FailoverProfile.DEFAULT,
                 arguments);
         StoreOrigin origin = StoreOrigin.of(directory, false);
         MemberIdentity member = MemberIdentity.ensure(settings.storeDirectory(), NODE, null);

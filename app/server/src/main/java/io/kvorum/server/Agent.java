@@ -5,7 +5,6 @@ import io.kvorum.client.Clients;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.TlsMaterial;
 import io.kvorum.controlplane.DataDirectoryLock;
-import io.kvorum.controlplane.FailoverProfile;
 import io.kvorum.drbd.NodeVolumes;
 import io.kvorum.http.BindFailed;
 import io.kvorum.http.client.ServerClient;
@@ -178,6 +177,7 @@ public final class Agent implements RunningNode {
         Kubelet agent = parts.started(
                 "kubelet", KubeletStartup.start(setup(credentials, settings), clients, runtime, taskRegistry, clock));
         agent.onOwnNode(instance::nodeChanged);
+        agent.copyImagesAs(credentials.serverAuthorities(), credentials.kubelet());
         parts.started(
                 "node shutdown", new NodeShutdown(agent, startVolumes(agent, clients.node(), servers, credentials)));
         parts.started(
@@ -349,7 +349,6 @@ public final class Agent implements RunningNode {
                         .with(settings.enforcesPolicies(), settings.leadsServices(), ControlPlaneAddresses.of(config))
                         .withBuiltInDns(settings.hasBuiltInDns()),
                 settings.hasCloudController(),
-                FailoverProfile.of(settings.isEdgeFailOver()),
                 KubeletStartup.listener(
                         config.node(), credentials.kubeletServing(), Trust.in(credentials.clientAuthorities())),
                 new KubeletStartup.Keys(credentials.kubelet(), credentials.kubeletServing()),

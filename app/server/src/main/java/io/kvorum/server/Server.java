@@ -29,6 +29,7 @@ import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.secretsencryption.SecretsEncryption;
 import io.kvorum.server.config.ServerConfig;
+import io.kvorum.server.failover.ForecastStartup;
 import io.kvorum.server.failover.OutageReporter;
 import io.kvorum.server.health.BootCheck;
 import io.kvorum.server.health.CrashCheck;
@@ -58,7 +59,6 @@ import io.kvorum.supervisor.ServerComponent;
 import io.kvorum.supervisor.Supervisor;
 import io.kvorum.volumes.VolumeService;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -254,7 +254,16 @@ final class Server implements AutoCloseable {
         Supervisor supervisor = new SupervisorFactory(config, certificates, clock)
                 .of(token::password, api, certificateManager, revocations.names(), tunnels, routed);
         var serving = new Serving(
-                api, events, membership, snapshots, certificateManager, revocations, backups, volumes, site);
+                api,
+                events,
+                membership,
+                snapshots,
+                certificateManager,
+                revocations,
+                backups,
+                volumes,
+                site,
+                HealthComponents.statusOf(health));
         openApiPort(plane, certificates, serving, supervisor, tunnels);
         health.forEach(ServerComponent::start);
         return serving;
@@ -297,8 +306,9 @@ final class Server implements AutoCloseable {
     private void startApiClients(
             ControlPlane plane, ServerCertificates certificates, Serving serving, @Nullable ServerNode node)
             throws InterruptedException {
-        config.failOver().announce();
-        config.failOver().hostSilence().ifPresent(limit -> reportOutages(certificates, serving, limit));
+        if (config.cluster().failOver().reportsOutages(config.controllerArguments())) {
+            reportOutages(certificates, serving);
+        }
         var name = new OwnNodeName(config, serving.revocations().names(), certificates);
         @Nullable Kubelet kubelet = startVirtualIpsAndKubelet(node, name, certificates, serving);
         waits.awaitBootstrap(serving.api());
@@ -319,12 +329,16 @@ final class Server implements AutoCloseable {
         serving.site().follow(kubelet);
     }
 
-    private void reportOutages(ServerCertificates certificates, Serving serving, Duration hostSilence) {
+    private void reportOutages(ServerCertificates certificates, Serving serving) {
         KubernetesClient client =
                 client("outage-reporter", serving.api(), certificates.live(certificates.supervisor()));
         parts.started(
                         "outage reporter",
-                        new OutageReporter(client, config.node().name(), serving.membership(), hostSilence))
+                        new OutageReporter(
+                                client,
+                                config.node().name(),
+                                serving.membership(),
+                                config.cluster().failOver()))
                 .start();
     }
 
@@ -357,11 +371,15 @@ final class Server implements AutoCloseable {
     private ControlPlane.LeaderWork leaderWork(Serving serving) {
         Consumer<String> warning =
                 new NodeWarnings(serving.events(), config.node().name()).withReason(UnreachableMembers.REASON);
+        var forecast = new ForecastStartup(config, serving.membership(), serving.status(), clock);
         return new ControlPlane.LeaderWork(
                 config.roles().leaderRoles(),
                 (tasks, client, informers) -> tasks.started(
                         "datastore membership", serving.membership().lead(client, informers, warning, clock)),
-                new PackagedComponents(config, clock)::lead);
+                (tasks, client, informers) -> {
+                    new PackagedComponents(config, clock).lead(tasks, client, informers);
+                    forecast.begin(tasks, client, informers);
+                });
     }
 
     private <T extends ServerComponent> T started(T part) {

@@ -80,6 +80,7 @@ final class ServerNode {
                         certificates.serverAuthorities(),
                         identity,
                         serving.backups().backups()));
+        kubelet.copyImagesAs(certificates.serverAuthorities(), identity);
         if (config.cluster().sharesImages()) {
             new RegistryMirrorStartup(
                             KubeletStartup.listener(config, certificates),

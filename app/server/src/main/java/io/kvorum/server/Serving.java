@@ -6,6 +6,7 @@ import io.kvorum.certificates.revocation.NodeRevocations;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.server.site.SiteStartup;
+import io.kvorum.status.StatusService;
 import io.kvorum.supervisor.ServerComponent;
 import io.kvorum.volumes.VolumeService;
 
@@ -19,4 +20,5 @@ record Serving(
         NodeRevocations revocations,
         BackupStartup.Components backups,
         VolumeService volumes,
-        SiteStartup site) {}
+        SiteStartup site,
+        StatusService status) {}

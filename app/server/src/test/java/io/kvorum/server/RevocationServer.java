@@ -70,7 +70,7 @@ final class RevocationServer implements AutoCloseable {
                 address,
                 ClusterNetwork.STANDARD,
                 _ -> false,
-                FailoverProfile.of(false),
+                FailoverProfile.DEFAULT,
                 ControlPlaneSettings.Arguments.NONE);
         StoreOrigin origin = StoreOrigin.of(directory, false);
         MemberIdentity member = MemberIdentity.ensure(StoreOrigin.storeDirectory(directory), "server", null);

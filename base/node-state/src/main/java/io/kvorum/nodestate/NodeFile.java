@@ -90,6 +90,7 @@ public enum NodeFile {
     NODE_INTERFACES("agent/etc/node-interfaces", NODE, CHECKSUM, CREATED, CONTINUES),
     NODE_NAME("agent/etc/node-name", NODE, CHECKSUM, CREATED, CONTINUES),
     RESOLV_CONF("agent/etc/resolv.conf", NODE, NONE, CREATED, CONTINUES),
+    IMAGE_PLAN("agent/image-plan.json", KUBELET, NONE, CREATED, CONTINUES),
     IMAGE_PULLS("agent/image-pulls", KUBELET, NONE, LOST, FAILS),
     IMAGES("agent/images", ADMINISTRATOR, NONE, NORMAL, NOT_WRITTEN),
     IS_COPY("agent/is-copy", NODE, NONE, NORMAL, CONTINUES),

@@ -112,7 +112,7 @@ public record SiteListing(List<SiteSummary> sites) {
         } catch (IOException | JacksonException | EnvironmentFailed _) {
             // One site's file must not hide the others.
         }
-        return new SiteSummary(path, null, "invalid", "", 0, 0, 0, 0, null, null, 0, List.of());
+        return new SiteSummary(path, null, "invalid", "", 0, 0, 0, 0, null, null, 0, null, List.of());
     }
 
     private interface Lookup<T> {

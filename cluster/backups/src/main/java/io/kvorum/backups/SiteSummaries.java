@@ -119,6 +119,7 @@ final class SiteSummaries implements ServerComponent {
                 summary.version(),
                 summary.readyNodes() + "/" + summary.nodes(),
                 String.valueOf(summary.lastBackup()),
+                String.valueOf(summary.failover()),
                 summary.problems().toString());
     }
 

@@ -4,6 +4,7 @@ import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.health.ProblemScope;
 import io.kvorum.status.ClusterStatus;
+import io.kvorum.status.forecast.Failover;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -71,6 +72,8 @@ final class ProblemDamper {
     /** Returns true if the status is incomplete, so that the absence of the problem does not mean that it has ended. */
     private static boolean mayOmit(ClusterStatus status, HealthProblem problem) {
         return !status.quorum().isPresent()
+                || (problem.is(ProblemKind.WORKLOAD_AT_RISK)
+                        && status.field(Failover.FIELD).isNull())
                 || status.problemDetails().stream()
                         .anyMatch(other -> other.id().equals(problem.kind())
                                 || hidesReport(other, problem)

@@ -28,6 +28,7 @@ final class RolloutSteps {
     private static final List<ProblemKind> NO_OBSTACLES = List.of(
             ProblemKind.UPGRADE_FAILED,
             ProblemKind.NODE_ROLLED_BACK,
+            ProblemKind.WORKLOAD_AT_RISK,
             ProblemKind.TOKEN_COPY_MISSING,
             ProblemKind.BACKUP_TARGET_SHARED);
 

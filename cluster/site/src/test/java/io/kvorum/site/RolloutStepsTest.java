@@ -69,6 +69,15 @@ final class RolloutStepsTest {
     }
 
     @Test
+    void aWorkloadAtRiskHoldsUpNoStep() {
+        reachSecondNode();
+        report(State.HEALTHY, "b");
+        pass(62, ProblemKind.WORKLOAD_AT_RISK.of("Deployment/shop/web", "It has no room."));
+
+        assertThat(rollout.phase()).isEqualTo(Phase.DONE);
+    }
+
+    @Test
     void aWorkloadThatKeepsFailingReturnsTheNodesInReverseAndRejectsTheRelease() {
         reachSecondNode();
         report(State.HEALTHY, "b");

@@ -2,6 +2,8 @@ package io.kvorum.status;
 
 import io.kvorum.status.DatastoreProbe.Member;
 import io.kvorum.status.DatastoreProbe.Usage;
+import io.kvorum.status.forecast.Forecast;
+import io.kvorum.status.workload.Replicas;
 import io.kvorum.status.workload.WorkloadMonitor;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param outage the reason why this server cannot use the datastore; null if it can
  * @param features the reports of the {@link StatusSource}s, and of the checks that combine several sources
  * @param workloads null if they could not be listed
+ * @param replicas the available pods of those workloads
+ * @param forecast null if the leader has stored none
  */
 record Observation(
         Instant time,
@@ -25,6 +29,8 @@ record Observation(
         @Nullable String outage,
         List<StatusSource.Report> features,
         WorkloadMonitor.@Nullable Report workloads,
+        List<Replicas> replicas,
+        @Nullable Forecast forecast,
         List<Acknowledgement> acknowledgements) {
     Observation {
         servers = List.copyOf(servers);

@@ -1,6 +1,7 @@
 package io.kvorum.status;
 
 import io.kvorum.model.health.HealthProblem;
+import io.kvorum.status.forecast.Failover;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -18,6 +19,7 @@ import tools.jackson.databind.JsonNode;
  * @param health as in the status; a listing adds {@code silent} and {@code invalid}
  * @param version the versions of the nodes, separated by commas
  * @param oldestVolumeBackup null if no volume has a backup
+ * @param failover null if it is unknown
  * @param problems the kinds of its problems
  */
 public record SiteSummary(
@@ -32,8 +34,20 @@ public record SiteSummary(
         @Nullable Instant lastBackup,
         @Nullable Instant oldestVolumeBackup,
         int volumesWithoutBackup,
+        @Nullable Survivors failover,
         List<String> problems) {
     private static final int MAX_PROBLEMS = 10;
+
+    /** The number of workloads, and of those that survive the loss of any host. */
+    public record Survivors(int total, int surviving) {
+        public static @Nullable Survivors of(ClusterStatus status) {
+            JsonNode json = status.field(Failover.FIELD);
+            return json.isObject()
+                    ? new Survivors(
+                            json.path("total").asInt(0), json.path("surviving").asInt(0))
+                    : null;
+        }
+    }
 
     public SiteSummary {
         site = plain(site);
@@ -73,6 +87,7 @@ public record SiteSummary(
                         .orElse(null),
                 times(volumes.stream(), "time").min(Comparator.naturalOrder()).orElse(null),
                 volumes.size() - (int) times(volumes.stream(), "time").count(),
+                Survivors.of(status),
                 status.problemDetails().stream()
                         .map(HealthProblem::kind)
                         .distinct()
@@ -108,6 +123,7 @@ public record SiteSummary(
                 lastBackup,
                 oldestVolumeBackup,
                 volumesWithoutBackup,
+                failover,
                 problems);
     }
 }

@@ -8,6 +8,7 @@ import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.status.ClusterStatus.Health;
 import io.kvorum.status.ClusterStatus.RestoreTest;
 import io.kvorum.status.ClusterStatus.Task;
+import io.kvorum.status.forecast.Failover;
 import io.kvorum.status.workload.ServiceMonitor;
 import io.kvorum.status.workload.WorkloadMonitor;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
 
 /** Derives the cluster's status and its problems from an {@link Observation}, without I/O. Immutable. */
 final class StatusAssessment {
@@ -59,13 +61,16 @@ final class StatusAssessment {
     }
 
     ClusterStatus status(String site) {
-        Map<Boolean, List<HealthProblem>> byAcknowledgement =
-                problems().stream().collect(Collectors.partitioningBy(this::isAcknowledged));
+        Optional<Failover> failover = failover();
+        Map<Boolean, List<HealthProblem>> byAcknowledgement = Stream.concat(
+                        problems().stream(), failover.stream().flatMap(found -> found.problems().stream()))
+                .collect(Collectors.partitioningBy(this::isAcknowledged));
         Map<Boolean, List<HealthProblem>> byAdvice = byAcknowledgement.getOrDefault(false, List.of()).stream()
                 .collect(Collectors.partitioningBy(problem -> problem.severity() == Severity.ADVICE));
         List<HealthProblem> problems = byAdvice.getOrDefault(false, List.of());
         Map<String, JsonNode> fields = new TreeMap<>();
         seen.features().forEach(report -> fields.putAll(report.fields()));
+        fields.put(Failover.FIELD, failover.<JsonNode>map(StatusJson::write).orElse(NullNode.getInstance()));
         WorkloadMonitor.Report workloads = seen.workloads();
         return new ClusterStatus(
                 seen.time(),
@@ -114,6 +119,41 @@ final class StatusAssessment {
         WorkloadMonitor.Report workloads = seen.workloads();
         problems.removeIf(problem -> workloads != null && ServiceMonitor.isConsequence(problem, workloads));
         return problems;
+    }
+
+    /** Returns empty if it is unknown. Nothing survives the loss of the only node, which needs no advice. */
+    private Optional<Failover> failover() {
+        if (seen.outage() != null || seen.workloads() == null || seen.nodes() == null) {
+            return Optional.empty();
+        }
+        if (nodes.size() < 2) {
+            return Optional.of(new Failover(seen.replicas().size(), 0, List.of()));
+        }
+        var controlPlane = new Failover.ControlPlane(
+                servers.stream()
+                        .filter(this::isEssential)
+                        .map(Observation.Server::name)
+                        .collect(Collectors.toSet()),
+                !servers.stream().allMatch(Observation.Server::isConnected));
+        return Optional.ofNullable(seen.forecast()).map(found -> Failover.of(found, seen.replicas(), controlPlane));
+    }
+
+    /** Returns true if the loss of this server would end the quorum, or leave no API server. */
+    private boolean isEssential(Observation.Server server) {
+        boolean endsQuorum = seen.datastore().isReplicated()
+                && ServerCount.isVoter(server)
+                && count.connected() - 1 < count.majority();
+        return endsQuorum
+                || servers.stream().noneMatch(other -> !other.name().equals(server.name()) && servesApi(other));
+    }
+
+    private boolean servesApi(Observation.Server server) {
+        return server.isConnected()
+                && server.member().kind() != DatastoreProbe.Kind.WITNESS
+                && nodes.stream()
+                        .noneMatch(node -> node.name().equals(server.name())
+                                && node.roles().contains("etcd")
+                                && !node.roles().contains("control-plane"));
     }
 
     private List<HealthProblem> releaseProblems() {

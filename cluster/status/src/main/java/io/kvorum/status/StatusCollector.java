@@ -6,6 +6,7 @@ import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.status.DatastoreProbe.Member;
 import io.kvorum.status.DatastoreProbe.Usage;
+import io.kvorum.status.forecast.Forecast;
 import io.kvorum.status.rule.ClockOffsets;
 import io.kvorum.status.workload.Availability;
 import io.kvorum.status.workload.ClaimMonitor;
@@ -52,6 +53,7 @@ final class StatusCollector {
     record Listings(
             Callable<List<NodeState>> nodes,
             Callable<WorkloadObjects> workloads,
+            Callable<Optional<Forecast>> forecast,
             Callable<List<Acknowledgement>> acknowledgements,
             List<StatusSource> features) {}
 
@@ -80,6 +82,7 @@ final class StatusCollector {
                 .map(source -> BoundedCall.start(WORKLOAD_LIMIT, source.check()))
                 .toList();
         BoundedCall<List<Acknowledgement>> acknowledgements = BoundedCall.start(LIMIT, listings.acknowledgements());
+        BoundedCall<Optional<Forecast>> forecast = BoundedCall.start(LIMIT, listings.forecast());
         BoundedCall<WorkloadObjects> workloads = BoundedCall.start(WORKLOAD_LIMIT, listings.workloads());
         BoundedCall<Optional<String>> outage = BoundedCall.start(LIMIT, datastore::outage);
         BoundedCall<Usage> usage = BoundedCall.start(LIMIT, datastore::usage);
@@ -95,6 +98,7 @@ final class StatusCollector {
         Optional<WorkloadObjects> objects = workloads.within(WORKLOAD_LIMIT);
         objects.ifPresent(found -> reports.add(
                 recreatedClaims(found, servers, listing.within(LIMIT).orElse(List.of()))));
+        Optional<Availability> availability = objects.map(found -> availability(found, servers));
         return new StatusAssessment(new Observation(
                         clock.instant(),
                         servers.stream()
@@ -110,7 +114,11 @@ final class StatusCollector {
                                 usage.within(usageLimit).orElse(Usage.UNKNOWN)),
                         reason,
                         reports,
-                        objects.map(found -> check(found, servers)).orElse(null),
+                        availability.map(monitor::check).orElse(null),
+                        availability.map(Availability::replicas).orElse(List.of()),
+                        reason == null
+                                ? forecast.within(LIMIT).flatMap(found -> found).orElse(null)
+                                : null,
                         acknowledgements
                                 .within(reason == null ? LIMIT : PeerClient.CONNECT_LIMIT)
                                 .orElse(List.of())))
@@ -184,14 +192,14 @@ final class StatusCollector {
         return reports;
     }
 
-    private WorkloadMonitor.Report check(WorkloadObjects objects, List<Observation.Server> servers) {
+    private Availability availability(WorkloadObjects objects, List<Observation.Server> servers) {
         Set<String> unreachable =
                 ServerAvailability.of(servers, datastore.isReplicated()).unreachable();
         Set<String> waiting = servers.stream()
                 .flatMap(server -> Stream.ofNullable(server.report()))
                 .flatMap(report -> report.waitingPods().keySet().stream())
                 .collect(Collectors.toSet());
-        return monitor.check(new Availability(objects, unreachable, waiting, clock.instant()));
+        return new Availability(objects, unreachable, waiting, clock.instant());
     }
 
     /**

@@ -12,6 +12,7 @@ import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
 import io.kvorum.snapshots.SnapshotHealth;
 import io.kvorum.status.ClusterStatus.Certificate;
+import io.kvorum.status.forecast.Forecast;
 import io.kvorum.status.workload.ClaimMonitor;
 import io.kvorum.status.workload.HelmChartMonitor;
 import io.kvorum.status.workload.ObjectSource;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -56,6 +58,7 @@ public final class StatusService implements ServerComponent {
     private final InstantSource clock;
     private final Supplier<Optional<Certificate>> nextExpiry;
     private final Acknowledgements acknowledgements;
+    private final Callable<WorkloadObjects> workloads;
     private final CachedValue<ClusterStatus> status;
     private final CachedValue<ServerAvailability> servers;
     private final long startNanos = System.nanoTime();
@@ -106,9 +109,11 @@ public final class StatusService implements ServerComponent {
                 System::nanoTime);
         var peers = new PeerClient(tls, server.port());
         this.acknowledgements = new Acknowledgements(server.api());
+        this.workloads = WorkloadObjects.reader(server.objects());
         var listings = new StatusCollector.Listings(
                 server.objects().summaries("", "nodes", "", NodeState::of),
-                WorkloadObjects.reader(server.objects()),
+                workloads,
+                () -> Forecast.find(server.api()),
                 acknowledgements::list,
                 Stream.concat(
                                 Stream.of(
@@ -130,6 +135,11 @@ public final class StatusService implements ServerComponent {
 
     public Acknowledgements acknowledgements() {
         return acknowledgements;
+    }
+
+    /** Returns the reader of the workloads, which decodes each change only once for all its users. */
+    public Callable<WorkloadObjects> workloads() {
+        return workloads;
     }
 
     /** Returns the status, which is at most a second old. Blocks while it is collected. */

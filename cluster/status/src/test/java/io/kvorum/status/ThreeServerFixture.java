@@ -10,6 +10,7 @@ import io.kvorum.status.ClusterStatus.Snapshots;
 import io.kvorum.status.DatastoreProbe.Member;
 import io.kvorum.status.DatastoreProbe.Replica;
 import io.kvorum.status.DatastoreProbe.Usage;
+import io.kvorum.status.forecast.Forecast;
 import io.kvorum.status.node.NodeProblemJson;
 import io.kvorum.status.workload.FakeObjects;
 import io.kvorum.status.workload.WorkloadObjects;
@@ -69,6 +70,7 @@ abstract class ThreeServerFixture {
     List<HealthProblem> addonProblems = List.of();
     Callable<List<HealthProblem>> addons = () -> addonProblems;
     List<Acknowledgement> acknowledgements = List.of();
+    Optional<Forecast> forecast = Optional.empty();
     boolean isReplicated = true;
 
     @Nullable
@@ -140,7 +142,11 @@ abstract class ThreeServerFixture {
             return response;
         };
         var listings = new StatusCollector.Listings(
-                () -> nodes, workloads, () -> acknowledgements, List.of(StatusSource.ofProblems("add-ons", addons)));
+                () -> nodes,
+                workloads,
+                () -> forecast,
+                () -> acknowledgements,
+                List.of(StatusSource.ofProblems("add-ons", addons)));
         return new StatusCollector("shop", new FakeProbe(), () -> self, network, listings, InstantSource.fixed(NOW))
                 .collect();
     }

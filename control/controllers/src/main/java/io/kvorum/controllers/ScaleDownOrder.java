@@ -13,7 +13,7 @@ import java.util.Map;
 
 /** Orders pods for scale-down, the least useful first. Pure functions. */
 public final class ScaleDownOrder {
-    private static final String COST = "controller.kubernetes.io/pod-deletion-cost";
+    public static final String COST = "controller.kubernetes.io/pod-deletion-cost";
 
     private ScaleDownOrder() {}
 

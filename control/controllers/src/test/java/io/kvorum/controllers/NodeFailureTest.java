@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -34,21 +35,49 @@ class NodeFailureTest {
 
         confirmOutage("a");
 
-        eventually(() -> assertThat(cluster.client
-                        .v1()
-                        .events()
-                        .inNamespace("default")
-                        .list()
-                        .getItems())
-                .filteredOn("reason", "WaitingForNode")
-                .extracting(Event::getMessage)
-                .singleElement()
-                .asString()
-                .contains("claim data", "node a"));
+        eventually(
+                () -> assertThat(waitingMessages()).singleElement().asString().contains("claim data", "node a"));
         eventually(() -> assertThat(cluster.pods())
                 .noneMatch(PodState::isReady)
                 .extracting(pod -> pod.getMetadata().getName())
                 .containsExactlyInAnyOrder("bare", "explicit", "local"));
+    }
+
+    @Test
+    void podWithAHostPathOutlastsItsDefaultTolerationUntilTheNodeIsOutOfService() {
+        List.of("a", "b").forEach(cluster::readyNode);
+        String hostPath = "{name: data, hostPath: {path: /var/lib/till}}";
+        createPod("upstream", true, 300, hostPath);
+        createPod("expired", true, TestCluster.DEFAULT_TOLERATION_SECONDS, hostPath);
+        createPod("released", true, TestCluster.DEFAULT_TOLERATION_SECONDS + 1, hostPath);
+        eventually(() -> assertThat(cluster.known(Pod.class).all()).hasSize(3).allMatch(PodState::isReady));
+
+        confirmOutage("a");
+
+        eventually(() -> assertThat(cluster.pods())
+                .extracting(pod -> pod.getMetadata().getName())
+                .containsExactlyInAnyOrder("upstream", "expired"));
+        eventually(() -> assertThat(waitingMessages())
+                .hasSize(2)
+                .allMatch(message -> message.contains("hostPath /var/lib/till")));
+
+        cluster.api.change(
+                Node.class,
+                ObjectKey.ofCluster("a"),
+                node -> new NodeBuilder(node)
+                        .editOrNewSpec()
+                        .addNewTaint("NoExecute", "node.kubernetes.io/out-of-service", null, null)
+                        .endSpec()
+                        .build());
+
+        eventually(() -> assertThat(cluster.pods()).isEmpty());
+    }
+
+    private List<String> waitingMessages() {
+        return cluster.client.v1().events().inNamespace("default").list().getItems().stream()
+                .filter(event -> "WaitingForNode".equals(event.getReason()))
+                .map(Event::getMessage)
+                .toList();
     }
 
     @Test
@@ -71,7 +100,8 @@ class NodeFailureTest {
     }
 
     private void confirmOutage(String name) {
-        cluster.api.change(Node.class, ObjectKey.ofCluster(name), node -> HostOutage.withReport(node, "server", 1));
+        cluster.api.change(
+                Node.class, ObjectKey.ofCluster(name), node -> HostOutage.withReport(node, "server", 1, false));
     }
 
     private void createLocalClaim() {
@@ -94,7 +124,7 @@ class NodeFailureTest {
                 assertThat(cluster.known(PersistentVolumeClaim.class).all()).hasSize(1));
     }
 
-    private void createPod(String name, boolean hasController, int seconds, String volume) {
+    private void createPod(String name, boolean hasController, long seconds, String volume) {
         create(Pod.class, """
                 apiVersion: v1
                 kind: Pod
@@ -104,7 +134,7 @@ class NodeFailureTest {
                   ownerReferences: [{apiVersion: example.com/v1, kind: Shop, name: shop, uid: shop, controller: %b}]
                 spec:
                   nodeName: a
-                  containers: [{name: main, image: shop}]
+                  containers: [{name: main, image: shop, volumeMounts: [{name: data, mountPath: /data}]}]
                   tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: %d}]
                   volumes: [%s]
                 """.formatted(name, hasController, seconds, volume));

@@ -25,14 +25,17 @@ import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.controllers.manager.ControllerManager;
 import io.kvorum.controllers.manager.ControllersConfig;
+import io.kvorum.controllers.manager.ControllersConfig.Tuning;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** An in-memory API server with all controllers and a fake node. */
 final class TestCluster implements AutoCloseable {
     static final String AUTHORITY = "-----BEGIN CERTIFICATE-----";
+    static final long DEFAULT_TOLERATION_SECONDS = 1;
 
     final MemoryApi server = new MemoryApi(InstantSource.system());
     final KubernetesClient client = Clients.inProcess(server, List.of());
@@ -49,8 +52,15 @@ final class TestCluster implements AutoCloseable {
     TestCluster(Duration nodeGrace, HasMetadata... existing) {
         List.of(existing).forEach(api::create);
         node = new FakeNode(client);
+        Tuning usual = Tuning.DEFAULT;
         ControllersConfig config = ControllersConfig.defaults(AUTHORITY, new FakeSigners(), List.of("10.42.0.0/16"))
-                .withNodeMonitorGrace(nodeGrace);
+                .withNodeMonitorGrace(nodeGrace)
+                .withTuning(new Tuning(
+                        usual.endedPodsKept(),
+                        usual.nodeMonitorPeriod(),
+                        usual.autoscaler(),
+                        Set.of(),
+                        Set.of(DEFAULT_TOLERATION_SECONDS)));
         controllers = new ControllerManager(client, informers, config, InstantSource.system());
         try {
             controllers.start();

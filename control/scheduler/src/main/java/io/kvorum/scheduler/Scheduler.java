@@ -65,6 +65,7 @@ public final class Scheduler implements AutoCloseable {
     private final ClusterEvents changes;
     private final ClusterState state;
     private final DefaultSpread spread;
+    private final LostPods lostPods;
     private final Informer<PodDisruptionBudget> budgets;
     private final NodeChooser placer;
     private final Binder binder;
@@ -99,6 +100,7 @@ public final class Scheduler implements AutoCloseable {
         this.changes = new ClusterEvents(config.profiles().keySet(), inbox, queue, devices);
         this.state = changes.state();
         this.spread = new DefaultSpread(informers);
+        this.lostPods = new LostPods(informers, this::queueNanos);
         this.budgets = informers.of(PodDisruptionBudget.class);
         this.placer = new NodeChooser(state, random);
         this.binder = new Binder(
@@ -206,6 +208,7 @@ public final class Scheduler implements AutoCloseable {
                 return false;
             }
             SchedulerProfile profile = Objects.requireNonNull(profiles.get(SchedulerProfile.nameOf(pod.pod())));
+            pod.setReplacement(lostPods.isReplacement(pod.pod()));
             Placement placement = placer.choose(pod, spread.applyTo(pod, profile), profile.scoring());
             observer.decided(attempt);
             switch (placement) {
@@ -242,6 +245,9 @@ public final class Scheduler implements AutoCloseable {
         }
         queue.remove(pod.uid());
         failures.cancel(pod.uid());
+        if (pod.isReplacement()) {
+            lostPods.replacedBy(pod.pod());
+        }
         state.assume(pod, on.node());
         binder.bind(new Binder.Request(pod.pod(), pod.claims(), on.node(), on.devices(), attempt));
     }

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.kvorum.client.image.NodeImages;
 import io.kvorum.scheduler.placement.DisruptionBudgets;
 import io.kvorum.scheduler.placement.NodeChooser;
 import io.kvorum.scheduler.placement.Placement;
@@ -36,6 +37,16 @@ final class Sample {
                 .withAllocatable(
                         Map.of("cpu", new Quantity(cpu), "memory", new Quantity(memory), "pods", new Quantity("110")))
                 .endStatus()
+                .build();
+    }
+
+    static Node withImage(Node node, String image) {
+        String report =
+                NodeImages.of(List.of(NodeImages.key("default", image)), false).text();
+        return node.edit()
+                .editMetadata()
+                .addToAnnotations(NodeImages.ANNOTATION, report)
+                .endMetadata()
                 .build();
     }
 

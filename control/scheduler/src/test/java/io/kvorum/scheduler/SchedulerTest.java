@@ -36,6 +36,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -119,6 +120,35 @@ class SchedulerTest {
         assertThat(bound().stream()
                         .collect(Collectors.groupingBy(pod -> pod.getSpec().getNodeName())))
                 .allSatisfy((_, pods) -> assertThat(pods).hasSize(podsPerNode));
+    }
+
+    @Test
+    void onlyTheReplacementOfAFailedNodesPodMustGoToTheNodeWithItsImage() {
+        api.create(Sample.withImage(Sample.node("small", "2", "1Gi"), "image:1"));
+        api.create(Sample.node("large", "64", "64Gi"));
+        eventually(() -> assertThat(delivered).hasValue(2));
+        List<Pod> pods = Stream.of("lost", "replacement", "further")
+                .map(name -> Sample.pod(name, "900m")
+                        .edit()
+                        .editMetadata()
+                        .addNewOwnerReference()
+                        .withKind("Shop")
+                        .withUid("shop")
+                        .withController(true)
+                        .endOwnerReference()
+                        .endMetadata()
+                        .build())
+                .toList();
+        pods.getFirst().getSpec().setNodeName("failed");
+        api.delete(api.create(pods.getFirst()), ObjectApi.Dependents.BACKGROUND);
+
+        api.create(pods.get(1));
+        eventually(() -> assertThat(bound()).hasSize(2));
+        api.create(pods.get(2));
+
+        eventually(() -> assertThat(bound())
+                .map(pod -> pod.getMetadata().getName() + " " + pod.getSpec().getNodeName())
+                .contains("replacement small", "further large"));
     }
 
     @Test

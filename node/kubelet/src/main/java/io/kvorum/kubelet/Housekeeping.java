@@ -16,6 +16,7 @@ import io.kvorum.kubelet.image.ImageGarbageCollector;
 import io.kvorum.kubelet.image.RuntimeImages;
 import io.kvorum.kubelet.manifest.StaticPods;
 import io.kvorum.kubelet.meter.Counters;
+import io.kvorum.kubelet.mirror.ImageCopies;
 import io.kvorum.kubelet.plugin.PluginFailed;
 import io.kvorum.kubelet.server.LogRotation;
 import io.kvorum.model.task.BackgroundTask;
@@ -64,7 +65,12 @@ final class Housekeeping implements AutoCloseable {
     }
 
     /** @param pods this node's pods from the API server, which must already have been listed */
-    void start(Supplier<List<Pod>> pods, PodEvictor evictor, EventRecorder recorder, Counters evictions) {
+    void start(
+            Supplier<List<Pod>> pods,
+            ImageCopies copies,
+            PodEvictor evictor,
+            EventRecorder recorder,
+            Counters evictions) {
         KubeletConfig.Limits limits = config.limits();
         ImageLists lists = new ImageLists(
                 config.paths().images(),
@@ -75,8 +81,12 @@ final class Housekeeping implements AutoCloseable {
                                 config.images().pullDeadline()));
         LogRotation rotation =
                 new LogRotation(runtime.cri(), limits.containerLogBytes(), limits.containerLogFiles(), clock);
-        RuntimeImages images =
-                new RuntimeImages(runtime.cri(), config.paths().containerdRoot(), () -> kept(lists), pods);
+        RuntimeImages images = new RuntimeImages(
+                runtime.cri(),
+                config.paths().containerdRoot(),
+                () -> kept(lists, copies.referencesOf(pods.get())),
+                pods,
+                copies::references);
         ImageGarbageCollector cleaner = new ImageGarbageCollector(images, limits.images(), clock);
         NodePressureEviction pressureEviction = pressureEviction(pods, evictor, recorder, cleaner, evictions);
         repeat("volume-conditions", VOLUME_CHECK_INTERVAL, DEADLINE, () -> tellTroubles(pods.get(), recorder));
@@ -84,6 +94,10 @@ final class Housekeeping implements AutoCloseable {
         // On a separate thread, because a registry may be slow.
         repeat("image-lists", INTERVAL, IMAGE_LIST_DEADLINE, lists::pullNew);
         repeat("node-pressure-eviction", INTERVAL, DEADLINE, () -> {
+            if (copies.isDiskTight()) {
+                cleaner.makeRoom(copies::isDiskTight);
+                copies.imagesChanged();
+            }
             pressureEviction.step(clock.instant());
             cleaner.step();
         });
@@ -125,9 +139,10 @@ final class Housekeeping implements AutoCloseable {
     }
 
     /** The images that must stay available even if no pod currently uses them. */
-    private Set<String> kept(ImageLists lists) {
+    private Set<String> kept(ImageLists lists, Set<String> ofPods) {
         Set<String> kept = new HashSet<>(lists.images());
         kept.addAll(runtime.archives().images());
+        kept.addAll(ofPods);
         kept.add(config.images().pauseImage());
         return kept;
     }

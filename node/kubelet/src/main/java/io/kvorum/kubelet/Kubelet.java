@@ -24,11 +24,13 @@ import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.standby.Standby;
 import io.kvorum.nodestate.replaced.ReplacedData;
 import io.kvorum.nodestate.replaced.ReplacedDataUpkeep;
+import io.kvorum.pki.Trust;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -38,6 +40,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import javax.net.ssl.KeyManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -209,6 +212,11 @@ public final class Kubelet implements AutoCloseable {
         T endpoint = factory.apply(podRuntime.volumeHost());
         backups = endpoint;
         return endpoint;
+    }
+
+    /** Supplies the client certificate with which this node copies images from other nodes. */
+    public void copyImagesAs(List<X509Certificate> serverAuthorities, KeyManager identity) {
+        podRuntime.copies().identify(() -> Trust.clientContext(serverAuthorities, identity));
     }
 
     public boolean isProxyServing() {

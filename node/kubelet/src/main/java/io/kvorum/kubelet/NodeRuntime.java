@@ -26,6 +26,9 @@ import io.kvorum.kubelet.containerd.SnapshotterTrial;
 import io.kvorum.kubelet.image.CredentialProviders;
 import io.kvorum.kubelet.image.ImagePulls;
 import io.kvorum.kubelet.image.ImageSync;
+import io.kvorum.kubelet.image.PullRecords;
+import io.kvorum.kubelet.image.RegistryProbe;
+import io.kvorum.kubelet.image.RegistryPulls;
 import io.kvorum.kubelet.image.RuntimeImageVolumes;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.Cgroups;
@@ -33,6 +36,7 @@ import io.kvorum.kubelet.linux.HostInfo;
 import io.kvorum.kubelet.linux.OomScore;
 import io.kvorum.kubelet.linux.SystemdSlices;
 import io.kvorum.kubelet.meter.RuntimeCallMeters;
+import io.kvorum.kubelet.mirror.ImageCopies;
 import io.kvorum.kubelet.mirror.ImageMirror;
 import io.kvorum.kubelet.registry.RegistryHosts;
 import io.kvorum.kubelet.registry.RewriteRedirector;
@@ -366,7 +370,7 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /** The images in archives: the bundled ones and those that the administrator added. */
-    ImagePulls.SpareImages spareImages() {
+    private ImagePulls.SpareImages spareImages() {
         return new ImagePulls.SpareImages() {
             @Override
             public boolean bring(String image) {
@@ -379,10 +383,34 @@ public final class NodeRuntime implements AutoCloseable {
             }
 
             @Override
+            public boolean has(String image) {
+                return canImport && archives.has(image);
+            }
+
+            @Override
             public Optional<String> standInFor(String image) {
                 return archives.standInFor(image);
             }
         };
+    }
+
+    /** Returns the parts that get images onto the node. Call it once, because the records must be shared. */
+    ImageCopies.Parts imageParts() {
+        var records = new PullRecords(
+                plan.paths().imagePullRecords(), image -> cri.imageStatus(image).map(Image::getId));
+        return new ImageCopies.Parts(
+                new RegistryPulls(cri, credentials(), records),
+                spareImages(),
+                isExternal() ? List.of() : archives.importCommand());
+    }
+
+    /** The probe knows neither the settings of an external runtime, nor a proxy. */
+    RegistryProbe registryProbe() {
+        boolean hasProxy =
+                System.getenv().keySet().stream().anyMatch(name -> name.matches("(?i)(containerd_)?https?_proxy"));
+        return new RegistryProbe(registry -> isExternal() || hasProxy
+                ? List.of()
+                : plan.registries().endpointsOf(registry, plan.paths().registryHosts()));
     }
 
     RuntimeImageVolumes.Unpacker unpacker() {

@@ -1,6 +1,7 @@
 package io.kvorum.kubelet;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -41,6 +42,7 @@ import io.kvorum.kubelet.linux.LinuxMounts;
 import io.kvorum.kubelet.linux.SystemdSlices;
 import io.kvorum.kubelet.manifest.StaticPods;
 import io.kvorum.kubelet.meter.KubeletMeters;
+import io.kvorum.kubelet.mirror.ImageCopies;
 import io.kvorum.kubelet.pod.PodWorkerContext;
 import io.kvorum.kubelet.pod.PodWorkers;
 import io.kvorum.kubelet.probe.ProbeResults;
@@ -99,6 +101,7 @@ final class PodRuntime implements AutoCloseable {
     private final KubeletMeters meters;
     private final CsiVolumeStatistics volumeStatistics;
     private final Informer<Pod> podInformer;
+    private final ImageCopies copies;
     private final PodVolumes volumes;
     private final StaticPods staticPods;
     private final PodWorkers workers;
@@ -113,7 +116,15 @@ final class PodRuntime implements AutoCloseable {
         Informers podInformers = new Informers(context.api().client());
         this.podInformer = podInformers.of(Pod.class, InformerScope.field("spec.nodeName", context.nodeName()));
         var objects = new ApiObjects(context.api(), context.proxyInformers().of(Service.class), context.clock());
-        ImagePulls pulls = imagePulls(objects);
+        ImageCopies.Parts imageParts = runtime.imageParts();
+        this.copies = parts.started(
+                "image copies",
+                new ImageCopies(
+                        config,
+                        imageParts,
+                        context.api(),
+                        context.proxyInformers().of(Node.class)));
+        ImagePulls pulls = imagePulls(imageParts, objects);
         this.volumes = podVolumes(objects, pulls);
         var cgroupManager = new CgroupManager(
                 runtime.cgroupDriver(), new Cgroups(), new SystemdSlices(), meters.cgroupOperations());
@@ -149,13 +160,15 @@ final class PodRuntime implements AutoCloseable {
                 .then(plugins::start)
                 .await(network::awaitConfigured)
                 .await(runtime::awaitImages)
+                .then(() -> copies.start(pulls::isBusy))
                 .then(staticPodsTask::start)
                 // This includes the list of Services, which are part of a container's environment.
                 .await(network::awaitRunning)
                 .list(podInformers)
                 .await(staticPodsKnown::await)
                 .then(storageEviction::start)
-                .then(() -> housekeeping.start(this::pods, workers::evict, context.events(), meters.evictions()))
+                .then(() ->
+                        housekeeping.start(this::pods, copies, workers::evict, context.events(), meters.evictions()))
                 .then(this::markRunning)
                 .await(podsCurrent::await)
                 .then(() -> workers.markAllPodsKnown(staticPods::mayBeUnread))
@@ -190,6 +203,10 @@ final class PodRuntime implements AutoCloseable {
                 config.limits().diskThresholds());
     }
 
+    ImageCopies copies() {
+        return copies;
+    }
+
     PodWorkers workers() {
         return workers;
     }
@@ -205,7 +222,8 @@ final class PodRuntime implements AutoCloseable {
                 runtime.cgroupDriver(),
                 meters,
                 health,
-                context.keptData());
+                context.keptData(),
+                copies);
     }
 
     /** This node's pods from the API server; empty until the first list is complete. */
@@ -263,12 +281,12 @@ final class PodRuntime implements AutoCloseable {
                 : new CpuManager.None(settings.enforcesLimits());
     }
 
-    private ImagePulls imagePulls(ApiObjects objects) {
-        var access = new ImagePulls.Access(
-                objects, runtime.credentials(), config.paths().imagePullRecords());
+    private ImagePulls imagePulls(ImageCopies.Parts imageParts, ApiObjects objects) {
+        var sources = new ImagePulls.Sources(
+                imageParts.registry(), runtime.registryProbe(), imageParts.spare(), copies.forPods());
         var limits = new ImagePulls.Limits(
                 config.images().pullDeadline(), config.limits().parallelImagePulls());
-        return new ImagePulls(runtime.cri(), runtime.spareImages(), access, limits, context.clock());
+        return new ImagePulls(sources, objects, limits, context.clock());
     }
 
     private PodVolumes podVolumes(ApiObjects objects, ImagePulls pulls) {

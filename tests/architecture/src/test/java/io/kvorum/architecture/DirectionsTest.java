@@ -76,7 +76,7 @@ class DirectionsTest {
         modules.put("supervisor", Set.of("model", "files", "pki", "http", "tunnel"));
         modules.put("etcdserver", Set.of("model", "mvcc", "raft", "store", "engine", "snapshot", "http"));
         modules.put("client", Set.of("model", "http"));
-        modules.put("controllers", Set.of("model", "replication", "client"));
+        modules.put("controllers", Set.of("model", "replication", "client", "scheduler"));
         modules.put("scheduler", Set.of("model", "replication", "client"));
         modules.put("cri", Set.of("model"));
         modules.put("network", Set.of("model", "process", "files", "client"));
@@ -193,6 +193,7 @@ class DirectionsTest {
                         "engine",
                         "supervisor",
                         "client",
+                        "scheduler",
                         "membership",
                         "certificates",
                         "snapshots"));

@@ -82,7 +82,16 @@ final class SiteListCommand implements Callable<Integer> {
         out.println(
                 format == OutputFormat.TABLE
                         ? TextTable.of(
-                                List.of("SITE", "HEALTH", "SEEN", "NODES", "BACKUP", "VOLUMES", "VERSION", "PROBLEMS"),
+                                List.of(
+                                        "SITE",
+                                        "HEALTH",
+                                        "SEEN",
+                                        "NODES",
+                                        "FAILOVER",
+                                        "BACKUP",
+                                        "VOLUMES",
+                                        "VERSION",
+                                        "PROBLEMS"),
                                 listing.sites().stream()
                                         .map(site -> row(site, now))
                                         .toList())
@@ -97,6 +106,9 @@ final class SiteListCommand implements Callable<Integer> {
                 site.health(),
                 age(site.time(), now),
                 site.readyNodes() + "/" + site.nodes(),
+                site.failover() == null
+                        ? "-"
+                        : site.failover().surviving() + "/" + site.failover().total(),
                 age(site.lastBackup(), now),
                 age(site.oldestVolumeBackup(), now),
                 site.version(),

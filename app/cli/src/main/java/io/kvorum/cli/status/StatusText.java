@@ -10,6 +10,8 @@ import io.kvorum.status.ClusterStatus.Node;
 import io.kvorum.status.ClusterStatus.Quorum;
 import io.kvorum.status.ClusterStatus.RestoreTest;
 import io.kvorum.status.ClusterStatus.Server;
+import io.kvorum.status.SiteSummary;
+import io.kvorum.status.forecast.Failover;
 import io.kvorum.volumes.VolumeStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,6 +63,9 @@ record StatusText(ClusterStatus status) {
         rows.add(List.of(status.datastore().isReplicated() ? "Quorum:" : "Servers:", quorum()));
         rows.add(List.of("Nodes:", nodes()));
         rows.add(List.of("Workloads:", workloads()));
+        if (!status.field(Failover.FIELD).isMissingNode()) {
+            rows.add(List.of("Failover:", failover()));
+        }
         if (!status.virtualIps().isEmpty()) {
             rows.add(List.of("Virtual IP:", virtualIps()));
         }
@@ -142,6 +147,16 @@ record StatusText(ClusterStatus status) {
                 ? "none"
                 : workloads.available() + " of " + workloads.total() + " available"
                         + (status.quorum().isPresent() ? "" : " (last known state)");
+    }
+
+    private String failover() {
+        SiteSummary.Survivors survivors = SiteSummary.Survivors.of(status);
+        if (survivors == null) {
+            return "unknown";
+        }
+        return survivors.total() == 0
+                ? "no workloads"
+                : "%d of %d workloads survive the loss of any host".formatted(survivors.surviving(), survivors.total());
     }
 
     private String virtualIps() {

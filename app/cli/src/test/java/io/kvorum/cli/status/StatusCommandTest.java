@@ -61,6 +61,17 @@ final class StatusCommandTest {
     }
 
     @Test
+    void failoverLineCountsTheSurvivingWorkloads() {
+        var json = StatusJson.write(status(new Datastore("etcd", null, null)));
+        json.putObject("failover").put("total", 5).put("surviving", 4);
+        assertThat(new StatusText(StatusJson.read(json)).text())
+                .contains("\nFailover:      4 of 5 workloads survive the loss of any host\n");
+
+        assertThat(new StatusText(StatusJson.read(json.putNull("failover"))).text())
+                .contains("\nFailover:      unknown\n");
+    }
+
+    @Test
     void externalDatastoreHasNeitherQuorumNorSnapshots() {
         assertThat(new StatusText(status(new Datastore("PostgreSQL", 2048L, null))).text())
                 .contains("PostgreSQL, 2.0 KiB\n", "not supported with an external datastore")

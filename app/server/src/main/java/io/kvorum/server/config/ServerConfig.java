@@ -164,6 +164,7 @@ public record ServerConfig(
             String flannelBackend,
             boolean leadsServices,
             boolean usesExternalAddresses,
+            FailoverProfile failOver,
             SortedMap<String, String> critical) {
         public Cluster {
             critical = Collections.unmodifiableSortedMap(new TreeMap<>(critical));
@@ -204,11 +205,6 @@ public record ServerConfig(
         /** Returns true if nodes share their images through the embedded registry mirror. */
         public boolean sharesImages() {
             return isOn(ServerOptions.EMBEDDED_REGISTRY);
-        }
-
-        /** Returns true if a failed node's pods are rescheduled within 10 seconds. */
-        public boolean isEdgeFailOver() {
-            return isOn(ServerOptions.EDGE_FAILOVER);
         }
 
         private boolean isOn(Option<Boolean> option) {
@@ -324,10 +320,6 @@ public record ServerConfig(
         return !disabled.contains(CLUSTER_DNS);
     }
 
-    public FailoverProfile failOver() {
-        return FailoverProfile.of(cluster.isEdgeFailOver());
-    }
-
     public ControlPlaneSettings controlPlane() {
         return new ControlPlaneSettings(
                 serverDirectory(),
@@ -336,7 +328,7 @@ public record ServerConfig(
                 new InetSocketAddress(listener.advertiseAddress(), listener.advertisePort()),
                 network,
                 this::isVirtualAddress,
-                failOver(),
+                cluster.failOver(),
                 new ControlPlaneSettings.Arguments(
                         apiserverArguments,
                         etcdArguments,

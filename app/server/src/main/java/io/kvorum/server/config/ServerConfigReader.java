@@ -3,6 +3,7 @@ package io.kvorum.server.config;
 import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.kvorum.apiserver.admission.identity.NodeLabels;
 import io.kvorum.controlplane.ClusterNetwork;
+import io.kvorum.controlplane.FailoverProfile;
 import io.kvorum.externaletcd.ExternalEtcdConfig;
 import io.kvorum.kubelet.containerd.ContainerDefaults;
 import io.kvorum.membership.ReplacementPolicy;
@@ -51,7 +52,6 @@ public final class ServerConfigReader {
             ServerOptions.DISABLE_CLOUD_CONTROLLER,
             ServerOptions.DISABLE_HELM_CONTROLLER,
             ServerOptions.DISABLE_NETWORK_POLICY,
-            ServerOptions.EDGE_FAILOVER,
             ServerOptions.EMBEDDED_REGISTRY,
             ServerOptions.FLANNEL_EXTERNAL_IP,
             ServerOptions.FLANNEL_IPV6_MASQ,
@@ -325,6 +325,7 @@ public final class ServerConfigReader {
                 settings.get(ServerOptions.FLANNEL_BACKEND),
                 !settings.isOn(ServerOptions.DISABLE_KUBE_PROXY),
                 settings.isOn(ServerOptions.FLANNEL_EXTERNAL_IP),
+                FailoverProfile.of(settings.find(ServerOptions.EDGE_FAILOVER)),
                 critical(network));
     }
 

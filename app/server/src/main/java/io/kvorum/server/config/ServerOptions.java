@@ -116,7 +116,9 @@ public final class ServerOptions {
                     "With --bootstrap-expect, the time for which a server must be unreachable before a new one replaces it; 0 never removes a server");
     static final Option<Boolean> EDGE_FAILOVER = CLUSTER.flag("edge-failover", BOOLEAN)
             .scope(Scope.SITE)
-            .help("Reschedule a failed node's pods within 10 seconds instead of 6 minutes");
+            .defaultValue("true")
+            .help(
+                    "Reschedule a failed node's pods within seconds; a single server does so only if the flag is set. With false, pods are evicted after 340 s, as in K3s");
     public static final Option<Boolean> CLUSTER_RESET = CLUSTER.flag("cluster-reset", BOOLEAN)
             .variable("K3S_CLUSTER_RESET")
             .help("Make this server the only etcd member and exit; use it after quorum loss or to restore a snapshot");

@@ -7,7 +7,7 @@ import io.kvorum.client.ObjectApi;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.HostOutage;
-import io.kvorum.client.objects.NodeClaims;
+import io.kvorum.controlplane.FailoverProfile;
 import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.membership.ClusterMembership;
 import io.kvorum.model.task.BackgroundTask;
@@ -28,30 +28,30 @@ public final class OutageReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OutageReporter.class);
     private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
     private static final Duration OUTAGE_INTERVAL = Duration.ofMillis(200);
+    private static final Duration RECENT = Duration.ofMinutes(1);
     private static final Duration LIST_TIMEOUT = Duration.ofSeconds(10);
 
     private final ObjectApi api;
     private final String serverName;
     private final ClusterMembership membership;
-    private final OutageDetector detector;
+    private final boolean isExplicit;
+    private final OutageDetector detector = new OutageDetector();
     private final Informers informers;
     private final Informer<Node> nodes;
     private final NodeProber prober = new NodeProber();
     private final BackgroundTask task = BackgroundTask.named("outage-reporter")
-            .every(() -> prober.silences().isEmpty() ? IDLE_INTERVAL : OUTAGE_INTERVAL)
+            .every(() -> hasRecentSilence() ? OUTAGE_INTERVAL : IDLE_INTERVAL)
             .backoff(OUTAGE_INTERVAL, IDLE_INTERVAL)
             .expecting(KubernetesClientException.class, StoreException.class)
             .build(this::report);
 
-    /**
-     * @param client closed with this object
-     * @param limit the silence after which a host counts as down
-     */
-    public OutageReporter(KubernetesClient client, String serverName, ClusterMembership membership, Duration limit) {
+    /** @param client closed with this object */
+    public OutageReporter(
+            KubernetesClient client, String serverName, ClusterMembership membership, FailoverProfile profile) {
         this.api = new ObjectApi(client);
         this.serverName = serverName;
         this.membership = membership;
-        this.detector = new OutageDetector(limit);
+        this.isExplicit = profile == FailoverProfile.ON;
         this.informers = new Informers(client);
         this.nodes = informers.of(Node.class);
     }
@@ -60,33 +60,34 @@ public final class OutageReporter implements AutoCloseable {
         task.start();
     }
 
+    private boolean hasRecentSilence() {
+        return prober.silences().values().stream()
+                .anyMatch(silence -> silence.duration().compareTo(RECENT) < 0);
+    }
+
     private void report() throws InterruptedException {
         if (!nodes.isListed() && !informers.start(LIST_TIMEOUT)) {
             throw new KubernetesClientException("timed out waiting for the list of nodes");
         }
         List<Node> all = nodes.all();
-        prober.setNodes(all.stream()
+        List<Node> watched = isExplicit || OutageDetector.hasSeveralServers(all, membership::servers) ? all : List.of();
+        prober.setNodes(watched.stream()
                 .filter(node -> !serverName.equals(node.getMetadata().getName()))
                 .toList());
-        Set<String> down = detector.downHosts(all, prober.silences(), System.nanoTime());
+        Set<String> down = detector.downHosts(watched, prober.silences(), System.nanoTime());
         List<ClusterMember> servers = down.isEmpty() ? List.of() : membership.servers();
         for (Node node : all) {
             Node wanted = down.contains(node.getMetadata().getName())
                     ? HostOutage.withReport(
-                            node, serverName, OutageDetector.requiredReports(node, reporters(node, servers)))
+                            node,
+                            serverName,
+                            OutageDetector.requiredReports(node, OutageDetector.reporters(node, servers)),
+                            isExplicit)
                     : HostOutage.withoutReport(node, serverName);
             if (!wanted.equals(node)) {
                 update(wanted);
             }
         }
-    }
-
-    /** A witness reports nothing. It lets only one of two separated servers write, so one report about the other is enough. */
-    private static int reporters(Node node, List<ClusterMember> servers) {
-        int full = (int) servers.stream()
-                .filter(server -> !server.isLearner() && !server.isWitness())
-                .count();
-        return full == 2 && NodeClaims.isServer(node) && servers.stream().anyMatch(ClusterMember::isWitness) ? 1 : full;
     }
 
     /** After a conflict, usually with another server's report, the next run decides again. */

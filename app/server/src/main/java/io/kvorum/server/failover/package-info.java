@@ -1,4 +1,4 @@
-/** Detects failed hosts for {@code --edge-failover}. */
+/** Detects failed hosts for fast failover. */
 @NullMarked
 package io.kvorum.server.failover;
 

@@ -43,6 +43,11 @@ public final class HealthComponents {
         return components;
     }
 
+    /** @param components a result of {@link #create} */
+    public static StatusService statusOf(List<ServerComponent> components) {
+        return (StatusService) components.getFirst();
+    }
+
     private static NotificationService notifications(ServerContext context, StatusService status) {
         ServerConfig config = context.config();
         var server = new NotificationService.LocalServer(

@@ -2,7 +2,6 @@ package io.kvorum.server.node;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.controlplane.ClusterNetwork;
-import io.kvorum.controlplane.FailoverProfile;
 import io.kvorum.files.DataMount;
 import io.kvorum.kubelet.Kubelet;
 import io.kvorum.kubelet.NodeRuntime;
@@ -167,7 +166,6 @@ public final class KubeletStartup {
             NodeSettings node,
             KubeletConfig.Network network,
             boolean hasCloudController,
-            FailoverProfile failOver,
             KubeletConfig.Listener listener,
             Keys keys,
             List<InetSocketAddress> virtualIps,
@@ -208,7 +206,6 @@ public final class KubeletStartup {
                                         ControlPlaneAddresses.of(config))
                                 .withBuiltInDns(config.hasBuiltInDns()),
                         config.cluster().hasCloudController(),
-                        config.failOver(),
                         listener(config.node(), keys.serving(), Trust.in(certificates.clientAuthorities())),
                         keys,
                         config.listener().virtualAddresses().stream()
@@ -270,7 +267,7 @@ public final class KubeletStartup {
         KubeletSettings arguments = kubeletSettings(node, paths);
         ReloadableKeyManager serving = KubeletServingCertificate.select(
                 arguments, node.name(), paths, setup.keys().serving());
-        var limits = KubeletConfig.Limits.of(arguments, setup.failOver().leaseRenewal());
+        var limits = KubeletConfig.Limits.of(arguments);
         EffectiveArguments.logKubelet(limits, setup.dataDir().resolve("agent"));
         return new KubeletConfig(
                 new KubeletConfig.Identity(

@@ -2,13 +2,16 @@ package io.kvorum.server.packaged;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.kvorum.apiserver.admission.optional.AdmissionArguments;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.TrustedPlacement;
+import io.kvorum.controllers.images.ImagePlans;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.controlplane.EtcdApiStartup;
 import io.kvorum.ingress.TraefikController;
 import io.kvorum.localpath.LocalStorage;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.argument.ArgumentValues;
 import io.kvorum.nodestate.NodeFile;
 import io.kvorum.replicatedstorage.ReplicatedStorage;
 import io.kvorum.server.config.ServerConfig;
@@ -36,6 +39,10 @@ public final class PackagedComponents {
     /** @param tasks closes the components when this server loses leadership */
     public void lead(ShutdownStack tasks, KubernetesClient client, Informers informers) {
         String host = config.node().name();
+        ArgumentValues arguments =
+                ArgumentValues.ofApiServer(config.controlPlane().arguments().apiServer());
+        tasks.started("image plans", new ImagePlans(client, informers, AdmissionArguments.alwaysPullsImages(arguments)))
+                .start();
         if (!isWanted(DnsObjects.NAME)) {
             tasks.started(DnsObjects.NAME, DnsObjects.startRemoval(client));
         } else if (!isSkipped(DnsObjects.NAME)) {

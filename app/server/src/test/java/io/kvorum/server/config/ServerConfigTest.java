@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.kvorum.controlplane.FailoverProfile;
 import io.kvorum.datastore.SelectedDatastore;
 import io.kvorum.model.IpFamily;
 import io.kvorum.snapshot.s3.S3Settings;
@@ -38,12 +39,17 @@ class ServerConfigTest {
     }
 
     @Test
-    void theEdgeFailOverProfileMustBeTheSameOnAllServers() {
-        assertThat(read(List.of(), Map.of()).cluster().isEdgeFailOver()).isFalse();
-        ServerConfig config = read(List.of("--edge-failover"), Map.of());
+    void edgeFailoverIsOnByDefaultAndPreventsNoJoinOfThePreviousRelease() {
+        ServerConfig config = read(List.of(), Map.of());
 
-        assertThat(config.cluster().isEdgeFailOver()).isTrue();
-        assertThat(config.cluster().critical()).containsEntry("edge-failover", "true");
+        assertThat(config.cluster().failOver()).isEqualTo(FailoverProfile.DEFAULT);
+        assertThat(config.cluster().critical()).doesNotContainKey("edge-failover");
+        assertThat(config.site().options().describe())
+                .contains(new SiteOptions.Setting("edge-failover", "true", "default"));
+        assertThat(read(List.of("--edge-failover"), Map.of()).cluster().failOver())
+                .isEqualTo(FailoverProfile.ON);
+        assertThat(read(List.of("--edge-failover=false"), Map.of()).cluster().failOver())
+                .isEqualTo(FailoverProfile.OFF);
     }
 
     @Test

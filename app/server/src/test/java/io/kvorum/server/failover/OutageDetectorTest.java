@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.kvorum.client.objects.HostOutage;
-import io.kvorum.controlplane.FailoverProfile;
+import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.network.proxy.NodeProber.Silence;
+import io.kvorum.raft.MemberId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +18,7 @@ class OutageDetectorTest {
     private static final Silence LONG = new Silence(Duration.ofSeconds(5), true);
     private static final long LATER = OutageDetector.AMBIGUOUS_DELAY.toNanos();
 
-    private final OutageDetector detector =
-            new OutageDetector(FailoverProfile.of(true).hostSilence().orElseThrow());
+    private final OutageDetector detector = new OutageDetector();
     private final Node ready = node("c", "True", 0);
     private final Node unknown = node("c", "Unknown", 0);
 
@@ -76,18 +76,48 @@ class OutageDetectorTest {
     @Test
     void outageIsConfirmedOnlyWhileAMajorityReportsIt() {
         int required = OutageDetector.requiredReports(ready, 3);
-        Node once = HostOutage.withReport(ready, "a", required);
-        Node twice = HostOutage.withReport(once, "b", required);
+        Node once = HostOutage.withReport(ready, "a", required, false);
+        Node twice = HostOutage.withReport(once, "b", required, false);
 
-        assertThat(HostOutage.isConfirmed(HostOutage.withReport(once, "a", required)))
+        assertThat(HostOutage.isConfirmed(HostOutage.withReport(once, "a", required, false)))
                 .isFalse();
         assertThat(HostOutage.isConfirmed(twice)).isTrue();
         assertThat(HostOutage.withoutReport(twice, "b")).isEqualTo(once);
     }
 
     @Test
+    void previousReleaseRecognizesOnlyAnOutageThatWasConfirmedWithTheFlag() {
+        Map.Entry<String, String> recognized = Map.entry("kvorum.io/host-down", HostOutage.heartbeat(ready));
+        Node explicit = HostOutage.withReport(ready, "a", 1, true);
+
+        assertThat(HostOutage.withReport(ready, "a", 1, false).getMetadata().getAnnotations())
+                .doesNotContain(recognized);
+        assertThat(HostOutage.withReport(explicit, "b", 1, false).getMetadata().getAnnotations())
+                .contains(recognized);
+        assertThat(HostOutage.isConfirmed(explicit)).isTrue();
+    }
+
+    @Test
+    void serverCountsWithAMemberOrANode() {
+        Node server = new NodeBuilder(ready)
+                .editMetadata()
+                .addToLabels("node-role.kubernetes.io/control-plane", "true")
+                .endMetadata()
+                .build();
+        var member = new ClusterMember(new MemberId(1), "a", List.of(), List.of(), false);
+        var learner = new ClusterMember(new MemberId(2), "b", List.of(), List.of(), true);
+
+        assertThat(OutageDetector.hasSeveralServers(List.of(server, ready), () -> List.of(member, learner)))
+                .isFalse();
+        assertThat(OutageDetector.hasSeveralServers(List.of(server, server), () -> List.of(member)))
+                .isTrue();
+        assertThat(OutageDetector.hasSeveralServers(List.of(ready), () -> List.of(member, member)))
+                .isTrue();
+    }
+
+    @Test
     void statusUpdateInvalidatesAllReports() {
-        Node returned = new NodeBuilder(HostOutage.withReport(ready, "a", 1))
+        Node returned = new NodeBuilder(HostOutage.withReport(ready, "a", 1, false))
                 .withStatus(node("c", "True", 1).getStatus())
                 .build();
 

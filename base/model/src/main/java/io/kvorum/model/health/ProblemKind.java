@@ -37,6 +37,7 @@ public enum ProblemKind {
     NODE_CORDONED("NodeCordoned", ADVICE, NODE),
     WORKLOADS_UNKNOWN("WorkloadsUnknown", WARNING, CLUSTER),
     WORKLOAD_UNAVAILABLE("WorkloadUnavailable", CRITICAL, TENANT),
+    WORKLOAD_AT_RISK("WorkloadAtRisk", ADVICE, TENANT),
     CLAIM_TERMINATING("ClaimTerminating", CRITICAL, TENANT),
     CLAIM_LOST("ClaimLost", WARNING, TENANT),
     CLAIM_RECREATED("ClaimRecreated", WARNING, TENANT),

@@ -75,9 +75,14 @@ record Remedy(String action, String check, String command) {
                 new Remedy("Read the server's log, and check its CPU load and memory.", "workloads", log("-n 50"));
             case WORKLOAD_UNAVAILABLE ->
                 new Remedy(
-                        "If the pod's node is down, start it. Otherwise, read the pod's events and logs; `k3s doctor` prints the commands.",
+                        "If the pod's node is down, start it, or restore its local volumes on another node with `k3s backup restore --node NODE`. Otherwise, read the pod's events and logs; `k3s doctor` prints the commands.",
                         "workloads",
                         "kubectl get deployments,statefulsets,daemonsets -A");
+            case WORKLOAD_AT_RISK ->
+                new Remedy(
+                        "The field failover.atRisk of `k3s status -o json` has the reason and the fix for each workload.",
+                        "workloads",
+                        "k3s status");
             case CLAIM_TERMINATING ->
                 new Remedy(
                         "A deletion cannot be cancelled. At a convenient time, stop the claim's pods, and recover the data as the message says. If the deletion is intended, delete the pods.",

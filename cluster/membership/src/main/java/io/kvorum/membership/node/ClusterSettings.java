@@ -17,7 +17,6 @@ import tools.jackson.databind.json.JsonMapper;
  * @param enforcesPolicies true if nodes enforce NetworkPolicies
  * @param leadsServices true if nodes run the service proxy
  * @param hasCloudController true if the servers run the built-in cloud controller
- * @param isEdgeFailOver true if the pods of a failed node are to be rescheduled within seconds
  * @param isTunnelled true if servers reach kubelets through tunnels that the nodes open
  * @param sharesImages true if nodes serve their images to each other
  * @param isDrill true if the cluster is a restore drill
@@ -31,7 +30,6 @@ public record ClusterSettings(
         boolean enforcesPolicies,
         boolean leadsServices,
         boolean hasCloudController,
-        boolean isEdgeFailOver,
         boolean isTunnelled,
         boolean sharesImages,
         boolean hasBuiltInDns,
@@ -56,7 +54,6 @@ public record ClusterSettings(
                     !tree.path("DisableNPC").asBoolean(false),
                     !tree.path("DisableKubeProxy").asBoolean(false),
                     !isOn(tree, "disable-cloud-controller"),
-                    isOn(tree, "edge-failover"),
                     !tree.path("EgressSelectorMode").asString("disabled").equals("disabled"),
                     isOn(tree, "embedded-registry"),
                     !tree.path("KvorumDisableDNS").asBoolean(false),

@@ -64,7 +64,6 @@ class NodeBootstrapTest {
                         false,
                         false,
                         true,
-                        false,
                         true,
                         true,
                         true,

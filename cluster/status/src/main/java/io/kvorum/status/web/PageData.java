@@ -4,6 +4,7 @@ import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.status.ClusterStatus;
 import io.kvorum.status.StatusJson;
+import io.kvorum.status.forecast.Failover;
 import io.kvorum.status.monitor.HealthHistory;
 import io.kvorum.status.web.AccessControl.User;
 import java.io.IOException;
@@ -90,6 +91,9 @@ final class PageData {
         if (copy.path("backups") instanceof ObjectNode backups) {
             backups.remove(List.of("volumes", "unsaved"));
         }
+        if (copy.path(Failover.FIELD) instanceof ObjectNode failover) {
+            failover.remove("atRisk");
+        }
         return copy.without("volumes");
     }
 
@@ -109,6 +113,7 @@ final class PageData {
         }
         String message = switch (kind) {
             case WORKLOAD_UNAVAILABLE -> "At least one workload has no available pod.";
+            case WORKLOAD_AT_RISK -> "At least one workload would not survive the loss of a host.";
             case SERVICE_WITHOUT_ENDPOINTS -> "At least one LoadBalancer Service has no endpoints.";
             case DELETED_DATA_KEPT -> "Deleted data is kept for up to seven days.";
             case DELETED_DATA_ERASED -> "Deleted data was erased early, because its disk needed the space.";

@@ -14,6 +14,7 @@ import tools.jackson.databind.JsonNode;
 /** The PersistentVolumeClaims and their volumes at one moment, and the way back to a deleted claim's data. A key is {@code NAMESPACE/NAME}. Immutable. */
 final class Claims {
     private static final List<String> OWN_PROVISIONERS = List.of("rancher.io/local-path", "kvorum.io/replicated");
+    private static final String LOCAL_NODE = "local.path.provisioner/selected-node";
 
     private final Map<String, Claim> claims = new HashMap<>();
     private final Map<String, Volume> volumes = new HashMap<>();
@@ -39,16 +40,18 @@ final class Claims {
     }
 
     /**
+     * @param node the only node that has its data; empty unless it is a {@code local-path} volume
      * @param isKept true if it is kept unless its claim opts out
      * @param isAlwaysKept true if its claim cannot opt out
      * @param isFilled true if a restore or migration has put data into it
      */
     private record Volume(
-            String name, String claim, Fate fate, boolean isKept, boolean isAlwaysKept, boolean isFilled) {
+            String name, String claim, String node, Fate fate, boolean isKept, boolean isAlwaysKept, boolean isFilled) {
         static Volume of(JsonNode volume) {
             return new Volume(
                     text(volume.at("/metadata/name")),
                     keyOf(volume.at("/spec/claimRef")),
+                    text(volume.at("/metadata/annotations").path(LOCAL_NODE)),
                     fateOf(volume),
                     KeptVolumes.isKept(volume, false),
                     KeptVolumes.isKept(volume, true),
@@ -128,6 +131,11 @@ final class Claims {
                         retained == null
                                 ? "if it was deleted, restore it with " + restoreCommand(key)
                                 : rebinding(retained)));
+    }
+
+    /** Returns the node of the claim's {@code local-path} volume. */
+    Optional<String> localNode(String key) {
+        return volumeOf(key).map(Volume::node).filter(node -> node.matches("[a-z0-9][-a-z0-9.]*"));
     }
 
     /** Returns true if the claim has a volume that began empty. */

@@ -37,14 +37,4 @@ public final class ObjectFields {
     static String id(JsonNode object, JsonNode uid) {
         return text(object.at("/metadata/namespace")) + "/" + text(uid);
     }
-
-    /** Returns the ID of the object's controller; empty if it has none. */
-    static String controller(JsonNode object) {
-        return object.at("/metadata/ownerReferences")
-                .valueStream()
-                .filter(owner -> owner.path("controller").asBoolean(false))
-                .map(owner -> id(object, owner.path("uid")))
-                .findFirst()
-                .orElse("");
-    }
 }

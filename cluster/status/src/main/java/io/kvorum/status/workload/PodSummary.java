@@ -13,7 +13,8 @@ import tools.jackson.databind.JsonNode;
 /**
  * A summary of a pod's stored state.
  *
- * @param controller the ID of its controller; empty if it has none
+ * @param controller null if it has none
+ * @param isPermanent false if its containers may run to completion, as those of a Job
  * @param node empty if it is not scheduled
  * @param reason why it is not ready, such as {@code CrashLoopBackOff}; empty if it is ready
  * @param unreadySince null if it is ready, or the time is invalid
@@ -21,11 +22,15 @@ import tools.jackson.databind.JsonNode;
  */
 record PodSummary(
         String name,
-        String controller,
+        @Nullable Owner controller,
+        boolean isPermanent,
+        boolean isFinished,
         String node,
         String reason,
         @Nullable Instant unreadySince,
         List<String> claims) {
+    private static final String TERMINATING = "Terminating";
+
     static PodSummary of(JsonNode pod) {
         JsonNode metadata = pod.path("metadata");
         JsonNode ready = ObjectFields.condition(pod, "Ready");
@@ -39,13 +44,19 @@ record PodSummary(
                         metadata.path("deletionGracePeriodSeconds").asInt(0)));
         return new PodSummary(
                 text(metadata.path("name")),
-                ObjectFields.controller(pod),
+                Owner.of(pod),
+                text(pod.at("/spec/restartPolicy")).equals("Always"),
+                List.of("Succeeded", "Failed").contains(text(pod.at("/status/phase"))),
                 text(pod.at("/spec/nodeName")),
-                metadata.hasNonNull("deletionTimestamp") ? "Terminating" : isReady ? "" : reason(pod),
+                metadata.hasNonNull("deletionTimestamp") ? TERMINATING : isReady ? "" : reason(pod),
                 Stream.concat(deletion, Stream.ofNullable(isReady ? null : transition))
                         .min(Comparator.naturalOrder())
                         .orElse(null),
                 Claims.usedBy(pod));
+    }
+
+    boolean isTerminating() {
+        return reason.equals(TERMINATING);
     }
 
     /** Omits the messages, which can quote the pod's configuration, because notifications send the reason to other systems. */

@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A summary of a Deployment, StatefulSet, DaemonSet or ReplicaSet.
+ * A summary of a controller of pods.
  *
- * @param parent the ID of a ReplicaSet's controller; otherwise empty
+ * @param parent a ReplicaSet's controller, if it has one
  * @param desired the number of pods that it should have
  * @param belowMinimumSince the time at which a Deployment's Available condition became false
  */
 record Workload(
         String id,
         WorkloadName name,
-        String parent,
+        @Nullable Owner parent,
         int desired,
         @Nullable Instant created,
         @Nullable Instant belowMinimumSince) {
@@ -29,10 +29,20 @@ record Workload(
         return new Workload(
                 ObjectFields.id(object, metadata.path("uid")),
                 new WorkloadName(kind, text(metadata.path("namespace")), text(metadata.path("name"))),
-                kind.equals("ReplicaSet") ? ObjectFields.controller(object) : "",
+                kind.equals("ReplicaSet") ? Owner.of(object) : null,
                 metadata.hasNonNull("deletionTimestamp") || isBuiltInDns(object) ? 0 : desired(kind, object),
                 time(metadata.path("creationTimestamp")),
                 text(available.path("status")).equals("False") ? time(available.path("lastTransitionTime")) : null);
+    }
+
+    Workload plus(Workload part) {
+        return new Workload(
+                id,
+                name,
+                parent,
+                Math.clamp((long) desired + part.desired, 0, Integer.MAX_VALUE),
+                created,
+                belowMinimumSince);
     }
 
     /** See {@link BuiltInDns#isPlaceholder}. A DNS failure is reported for its node. */

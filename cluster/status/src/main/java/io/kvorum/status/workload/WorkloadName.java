@@ -4,6 +4,9 @@ import java.util.Optional;
 
 /** The kind and name of a workload. */
 public record WorkloadName(String kind, String namespace, String name) {
+    /** The kind of the static pods of one name on all nodes. */
+    public static final String STATIC_POD = "StaticPod";
+
     /** Parses a {@link #path}; empty for any other text. */
     public static Optional<WorkloadName> parse(String path) {
         String[] parts = path.split("/", -1);

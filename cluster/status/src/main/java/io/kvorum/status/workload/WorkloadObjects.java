@@ -6,6 +6,7 @@ import static io.kvorum.status.workload.ObjectFields.time;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -47,17 +48,45 @@ public final class WorkloadObjects {
             List<Heartbeat> leases,
             Claims claims) {
         this.claims = claims;
-        this.workloads = all.stream()
-                .filter(each -> each.parent().isEmpty() && each.desired() > 0)
-                .toList();
-        Map<String, String> parents = new HashMap<>();
-        all.stream().filter(each -> !each.parent().isEmpty()).forEach(each -> parents.put(each.id(), each.parent()));
-        for (PodSummary pod : pods) {
-            String workload = parents.getOrDefault(pod.controller(), pod.controller());
-            podsByWorkload.computeIfAbsent(workload, _ -> new ArrayList<>()).add(pod);
-        }
         nodes.forEach(node -> this.nodes.put(node.name(), node));
         leases.forEach(lease -> heartbeats.put(lease.node(), lease.renewed()));
+        Map<String, Owner> parents = new HashMap<>();
+        Map<String, Workload> found = new LinkedHashMap<>();
+        for (Workload each : all) {
+            if (each.parent() == null) {
+                add(found, each);
+            } else {
+                parents.put(each.id(), each.parent());
+                if (!each.parent().isListed()) {
+                    add(found, each.parent().workload(each.desired(), each.created()));
+                }
+            }
+        }
+        for (PodSummary pod : pods) {
+            Owner owner = pod.controller();
+            if (owner != null) {
+                podsByWorkload
+                        .computeIfAbsent(parents.getOrDefault(owner.id(), owner).id(), _ -> new ArrayList<>())
+                        .add(pod);
+                // The pods of a deleted controller terminate too, but a failed node keeps its pods in that state.
+                if (!owner.isListed() && pod.isPermanent() && (!pod.isTerminating() || isStranded(pod))) {
+                    add(found, owner.workload(1, null));
+                }
+            }
+        }
+        this.workloads = List.copyOf(found.values());
+    }
+
+    private static void add(Map<String, Workload> workloads, Workload part) {
+        if (part.desired() > 0) {
+            workloads.merge(part.id(), part, Workload::plus);
+        }
+    }
+
+    /** Returns true if the pod is terminating on a node that cannot confirm its end. */
+    boolean isStranded(PodSummary pod) {
+        NodeReadiness node = nodes.get(pod.node());
+        return pod.isTerminating() && node != null && !node.status().equals("True");
     }
 
     /** Returns a thread-safe function that reads the current objects. */
@@ -79,7 +108,7 @@ public final class WorkloadObjects {
         };
     }
 
-    /** Returns the workloads that should have a pod, without the ReplicaSets that have a controller. */
+    /** Returns the workloads that should have a pod. The controller of a ReplicaSet takes its place. */
     List<Workload> workloads() {
         return workloads;
     }

@@ -103,6 +103,12 @@ function workloadsTile({workloads, quorum}) {
   return tile('Workloads', state(tone, `${workloads.available} of ${workloads.total} available`), !quorum.present && 'Last known state');
 }
 
+function failoverTile({failover}) {
+  if (!failover) return tile('Failover', state('unknown', 'Unknown'));
+  return tile('Failover', state(failover.surviving < failover.total ? 'warn' : 'good', `${failover.surviving} of ${failover.total} survive`),
+    'If any one host is lost');
+}
+
 function virtualIpTile(addresses) {
   const holder = ({holders}) => holders.length === 1 ? state('good', `on ${holders[0]}`)
     : state('bad', holders.length ? `on ${holders.join(' and ')}` : 'on no reachable server');
@@ -220,7 +226,8 @@ function showStatus(status) {
   document.title = `${SYMBOLS[tone]} ${title} · ${siteName}`;
   show('health', banner(tone, title, html('p', meaning),
     problems.length > 0 && html('ul', problems.map(problem => explained(problem, isCritical(problem) ? 'Critical: ' : '')))));
-  show('facts', workloadsTile(status), status.virtualIps.length > 0 && virtualIpTile(status.virtualIps), backupTile(status),
+  show('facts', workloadsTile(status), status.nodeCount > 1 && failoverTile(status),
+    status.virtualIps.length > 0 && virtualIpTile(status.virtualIps), backupTile(status),
     quorumTile(status.quorum, status.datastore.kind === 'etcd'), nodesTile(status), datastoreTile(status.datastore),
     ['etcd', 'SQLite'].includes(status.datastore.kind) && snapshotTile(status.snapshots), certificateTile(status.nextExpiry));
   show('servers', heading('Servers'), table(['Name', 'State', 'Version'], status.servers.map(serverRow)));

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -43,6 +44,7 @@ class StatusPageTest {
     private final List<String> auditedUsers = new CopyOnWriteArrayList<>();
     private volatile List<HealthProblem> problems = List.of(
             ProblemKind.WORKLOAD_UNAVAILABLE.of("StatefulSet/shop/ledger", "ledger is down"),
+            ProblemKind.WORKLOAD_AT_RISK.of("StatefulSet/shop/ledger", "ledger is at risk"),
             ProblemKind.PODS_AWAIT_QUORUM.of("n0", "ledger-0 waits"));
     private final FakeApi api = new FakeApi();
     private final StatusPage page = new StatusPage(
@@ -183,7 +185,9 @@ class StatusPageTest {
     @Test
     void problemsNameWorkloadsOnlyForAUserWhoMayListThem() throws IOException {
         api.permissions.addAll(List.of("deployments", "daemonsets", "pods"));
-        assertThat(send("GET", DATA, TOKEN).text()).contains("no available pod").doesNotContain("ledger", "shop");
+        assertThat(send("GET", DATA, TOKEN).text())
+                .contains("no available pod", "\"failover\":{\"total\":1}")
+                .doesNotContain("ledger", "shop");
 
         api.permissions.add("statefulsets");
         assertThat(send("GET", DATA, TOKEN).text()).contains("ledger is down", "ledger-0 waits");
@@ -276,6 +280,13 @@ class StatusPageTest {
                 new ClusterStatus.Datastore("sqlite", null, null),
                 new ClusterStatus.Snapshots(null, null, null),
                 null,
-                null);
+                null,
+                "",
+                List.of(),
+                List.of(),
+                List.of(),
+                Map.of(
+                        "failover",
+                        JsonMapper.shared().readTree("{\"total\": 1, \"atRisk\": [{\"workload\": \"ledger\"}]}")));
     }
 }

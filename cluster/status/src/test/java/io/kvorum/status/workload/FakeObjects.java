@@ -36,13 +36,20 @@ public final class FakeObjects implements ObjectSource {
 
     public ObjectNode pod(String key, String controller, String node, @Nullable Instant unreadySince) {
         ObjectNode pod = put("pods", key, controller);
-        pod.putObject("spec").put("nodeName", node);
+        pod.putObject("spec").put("nodeName", node).put("restartPolicy", "Always");
         condition(
                 pod,
                 "Ready",
                 unreadySince == null ? "True" : "False",
                 unreadySince == null ? Instant.EPOCH : unreadySince);
         return pod;
+    }
+
+    /** Makes the object's controller one of another kind, whose name is its UID. */
+    public static ObjectNode ownedBy(String kind, ObjectNode object) {
+        ObjectNode reference = object.withObject("/metadata/ownerReferences/0");
+        reference.put("apiVersion", "example.com/v1").put("kind", kind).set("name", reference.get("uid"));
+        return object;
     }
 
     static void condition(ObjectNode object, String type, String status, Instant since) {
@@ -53,7 +60,7 @@ public final class FakeObjects implements ObjectSource {
                 .put("lastTransitionTime", since.toString());
     }
 
-    private ObjectNode put(String resource, String key, String controller) {
+    ObjectNode put(String resource, String key, String controller) {
         String[] parts = key.split("/", -1);
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         ObjectNode metadata = object.putObject("metadata")
@@ -65,6 +72,7 @@ public final class FakeObjects implements ObjectSource {
             metadata.putArray("ownerReferences")
                     .addObject()
                     .put("controller", true)
+                    .put("apiVersion", "apps/v1")
                     .put("uid", controller);
         }
         resources.computeIfAbsent(resource, _ -> new TreeMap<>()).put(key, object);

@@ -133,13 +133,91 @@ class WorkloadMonitorTest {
         assertThat(after(0)).containsExactly("x", "web", "y");
     }
 
+    @Test
+    void thePodsOfAnOperatorAreAWorkload() throws Exception {
+        FakeObjects.ownedBy("Cluster", objects.pod("shop/db-1", "db", "a", now));
+        assertThat(after(59)).isEmpty();
+        assertThat(check(1))
+                .hasToString(
+                        "Report[total=2, available=1, unavailable=[Unavailable[name=Cluster shop/db, cause=pod db-1 is in state NotReady]]]");
+
+        FakeObjects.ownedBy("Cluster", objects.pod("shop/db-2", "db", "a", null));
+        assertThat(check(1)).isEqualTo(new WorkloadMonitor.Report(2, 2, List.of()));
+    }
+
+    @Test
+    void anOperatorsReplicaSetsAreOneWorkloadEvenWithoutAPod() throws Exception {
+        FakeObjects.ownedBy("Rollout", objects.workload("replicasets", "shop/api-1", "api", 1));
+        FakeObjects.ownedBy("Rollout", objects.workload("replicasets", "shop/api-2", "api", 1));
+        assertThat(after(0)).containsExactly("api");
+
+        objects.pod("shop/q", "api-2", "a", null);
+        assertThat(check(0)).isEqualTo(new WorkloadMonitor.Report(2, 2, List.of()));
+    }
+
+    @Test
+    void theCopiesOfAStaticPodAreOneWorkload() throws Exception {
+        objects.node("b", "True", now);
+        FakeObjects.ownedBy("Node", objects.pod("shop/agent-a", "a", "a", Instant.EPOCH));
+        assertThat(after(0)).containsExactly("agent");
+
+        FakeObjects.ownedBy("Node", objects.pod("shop/agent-b", "b", "b", null));
+        assertThat(check(0)).isEqualTo(new WorkloadMonitor.Report(2, 2, List.of()));
+    }
+
+    @Test
+    void jobsSinglePodsAndThePodsOfDeletedControllersAreNoWorkloads() throws Exception {
+        FakeObjects.ownedBy("Job", objects.pod("shop/job", "job", "a", Instant.EPOCH))
+                .withObject("/spec")
+                .put("restartPolicy", "OnFailure");
+        objects.pod("shop/single", "", "a", Instant.EPOCH);
+        objects.pod("shop/orphan", "deleted-replica-set", "a", Instant.EPOCH);
+        FakeObjects.ownedBy("Cluster", objects.pod("shop/db-1", "db", "a", null))
+                .withObject("/metadata")
+                .put("deletionTimestamp", Instant.EPOCH.toString());
+
+        assertThat(check(0)).isEqualTo(new WorkloadMonitor.Report(1, 1, List.of()));
+    }
+
+    @Test
+    void anOperatorsPodThatWasEvictedFromAFailedNodeIsUnavailable() throws Exception {
+        objects.node("b", "Unknown", Instant.EPOCH);
+        FakeObjects.ownedBy("A/b\n", objects.pod("shop/db-1", "db", "b", null))
+                .withObject("/metadata")
+                .put("deletionTimestamp", now.toString());
+
+        assertThat(check(0).unavailable().getFirst().name().path()).isEqualTo("A_b_/shop/db");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"b, Unknown, true", "'', Unknown, true", "b, False, false"})
+    void aLocalVolumeOnAHostThatIsDownNamesTheRestore(String podNode, String ready, boolean isNamed) throws Exception {
+        objects.node("b", ready, Instant.EPOCH);
+        objects.pod("shop/p", "web-1", podNode, Instant.EPOCH)
+                .withArray("/spec/volumes")
+                .addObject()
+                .putObject("persistentVolumeClaim")
+                .put("claimName", "data");
+        objects.put("persistentvolumeclaims", "shop/data", "").putObject("spec").put("volumeName", "v");
+        var volume = objects.put("persistentvolumes", "/v", "");
+        volume.withObject("/spec/claimRef").put("namespace", "shop").put("name", "data");
+        volume.withObject("/metadata/annotations").put("local.path.provisioner/selected-node", "b");
+
+        assertThat(check(0).unavailable().getFirst().cause().contains("`k3s backup restore --node b`"))
+                .isEqualTo(isNamed);
+    }
+
     /** Advances both clocks, and returns the names of the unavailable workloads. */
     private List<String> after(int seconds) throws Exception {
+        return check(seconds).unavailable().stream()
+                .map(workload -> workload.name().name())
+                .toList();
+    }
+
+    private WorkloadMonitor.Report check(int seconds) throws Exception {
         now = now.plusSeconds(seconds);
         nanos += Duration.ofSeconds(seconds).toNanos();
         var availability = new Availability(WorkloadObjects.reader(objects).call(), Set.of(), Set.of(), now);
-        return monitor.check(availability).unavailable().stream()
-                .map(workload -> workload.name().name())
-                .toList();
+        return monitor.check(availability);
     }
 }

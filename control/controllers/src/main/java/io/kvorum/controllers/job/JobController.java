@@ -11,6 +11,8 @@ import io.kvorum.controllers.ControllerRefManager;
 import io.kvorum.controllers.Expectations;
 import io.kvorum.controllers.KeyedController;
 import io.kvorum.controllers.PodControl;
+import io.kvorum.controllers.PodMoves;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,17 +58,31 @@ public final class JobController extends KeyedController {
         if (!expectations.areMet(key)) {
             return Result.done(); // the expected pod event triggers the next reconciliation
         }
-        List<Pod> mine = claims.settle(
+        List<Pod> owned = claims.settle(
                 job,
                 paced(
                         key,
                         context.pods().orphans().claimableBy(job, job.getSpec().getSelector())),
                 pod -> selects(job, pod));
+        List<Pod> mine = withoutMoved(owned);
         JobState memory =
                 memories.compute(key, (_, known) -> known != null && known.isOf(job) ? known : new JobState(job, mine));
         if (memory.isStale(job)) {
             return Result.done(); // the event for the latest status write triggers the next reconciliation
         }
         return new JobSync(new PodControl(context, expectations), memory, job, mine).run();
+    }
+
+    /** Releases the pods that were deleted because they could not pull an image. They did no work, so they count as no failure. */
+    private List<Pod> withoutMoved(List<Pod> owned) {
+        List<Pod> rest = new ArrayList<>();
+        for (Pod pod : owned) {
+            if (!PodMoves.isMovedToItsImages(pod) || Jobs.isSucceeded(pod)) {
+                rest.add(pod);
+            } else if (Jobs.isTracked(pod)) {
+                Jobs.release(context.api(), pod);
+            }
+        }
+        return rest;
     }
 }

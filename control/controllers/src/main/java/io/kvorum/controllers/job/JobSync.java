@@ -1,7 +1,6 @@
 package io.kvorum.controllers.job;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
@@ -260,14 +259,7 @@ final class JobSync {
     }
 
     private void removeFinalizer(Pod pod) {
-        context.api()
-                .change(
-                        pod,
-                        live -> new PodBuilder(live)
-                                .editMetadata()
-                                .removeFromFinalizers(Jobs.FINALIZER)
-                                .endMetadata()
-                                .build());
+        Jobs.release(context.api(), pod);
         memory.recordRelease(pod);
     }
 

@@ -5,12 +5,14 @@ import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import io.fabric8.kubernetes.api.model.batch.v1.JobConditionBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatusBuilder;
+import io.kvorum.client.ObjectApi;
 import io.kvorum.client.objects.PodState;
 import io.kvorum.controllers.OptionalFields;
 import java.time.Instant;
@@ -20,7 +22,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** Reads a Job's spec and the Job-related metadata of its pods. Pure functions. */
+/** Reads a Job's spec and the Job-related metadata of its pods. Stateless. */
 final class Jobs {
     static final String FINALIZER = "batch.kubernetes.io/job-tracking";
     static final String INDEX = "batch.kubernetes.io/job-completion-index";
@@ -125,6 +127,17 @@ final class Jobs {
 
     static boolean isTracked(Pod pod) {
         return pod.getMetadata().getFinalizers().contains(FINALIZER);
+    }
+
+    /** Removes the tracking finalizer. */
+    static void release(ObjectApi api, Pod pod) {
+        api.change(
+                pod,
+                live -> new PodBuilder(live)
+                        .editMetadata()
+                        .removeFromFinalizers(FINALIZER)
+                        .endMetadata()
+                        .build());
     }
 
     /** Returns true if the controller deleted the pod after removing its finalizer, so that it neither succeeded nor failed. */

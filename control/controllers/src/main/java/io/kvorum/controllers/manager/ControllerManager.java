@@ -3,6 +3,7 @@ package io.kvorum.controllers.manager;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.event.EventRecorder;
+import io.kvorum.client.failover.FailoverRules;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.reconcile.WorkQueue;
 import io.kvorum.controllers.Controller;
@@ -17,6 +18,7 @@ import io.kvorum.controllers.clusterrole.ClusterRoleController;
 import io.kvorum.controllers.cronjob.CronJobController;
 import io.kvorum.controllers.daemonset.DaemonSetController;
 import io.kvorum.controllers.deployment.DeploymentController;
+import io.kvorum.controllers.deployment.ReplicaSpreadController;
 import io.kvorum.controllers.disruption.DisruptionController;
 import io.kvorum.controllers.disruption.StaleDisruptionController;
 import io.kvorum.controllers.endpoints.EndpointMirrorController;
@@ -27,6 +29,7 @@ import io.kvorum.controllers.job.JobController;
 import io.kvorum.controllers.job.TrackingFinalizerController;
 import io.kvorum.controllers.loadbalancer.LoadBalancerCleanupController;
 import io.kvorum.controllers.namespace.NamespaceController;
+import io.kvorum.controllers.nodelifecycle.DataHolds;
 import io.kvorum.controllers.nodelifecycle.NodeIpam;
 import io.kvorum.controllers.nodelifecycle.NodeLifecycleController;
 import io.kvorum.controllers.nodelifecycle.PodCidrs;
@@ -35,6 +38,7 @@ import io.kvorum.controllers.podgc.PodGcController;
 import io.kvorum.controllers.protection.AttributesClassProtectionController;
 import io.kvorum.controllers.protection.ClaimProtectionController;
 import io.kvorum.controllers.protection.VolumeProtectionController;
+import io.kvorum.controllers.pullfailure.PullFailureController;
 import io.kvorum.controllers.replicaset.ReplicaController;
 import io.kvorum.controllers.resourceclaim.ClaimReservations;
 import io.kvorum.controllers.resourceclaim.TemplateClaims;
@@ -111,6 +115,9 @@ public final class ControllerManager implements AutoCloseable {
                 OptionalController.REPLICATION,
                 () -> ReplicaController.ofReplicationControllers(context.as("replication-controller")));
         add(OptionalController.DEPLOYMENT, () -> new DeploymentController(context.as("deployment-controller")));
+        boolean spreads = !disabled.contains(OptionalController.REPLICA_SPREAD);
+        controllers.add(new ReplicaSpreadController(context.as("replica-spread-controller"), spreads));
+        add(OptionalController.PULL_FAILURE, () -> new PullFailureController(context.as("pull-failure-controller")));
         add(OptionalController.JOB, () -> new JobController(context.as("job-controller")));
         add(OptionalController.JOB, () -> new TrackingFinalizerController(context));
         add(OptionalController.TTL_AFTER_FINISHED, () -> new FinishedJobController(context));
@@ -137,14 +144,17 @@ public final class ControllerManager implements AutoCloseable {
                         context,
                         new PodCidrs(config.clusterCidrs(), config.nodeMaskIpv4(), config.nodeMaskIpv6())
                                 .without(config.serviceCidrs()));
+        var holds = new DataHolds(FailoverRules.of(context.informers())
+                .withDefaultSeconds(config.tuning().heldTolerationSeconds()));
         controllers.add(new NodeLifecycleController(
                 context.as("node-controller"),
                 ipam,
+                holds,
                 config.nodeMonitorGrace(),
                 config.tuning().nodeMonitorPeriod()));
         add(
                 OptionalController.TAINT_EVICTION,
-                () -> new TaintEvictionController(context.as("taint-eviction-controller")));
+                () -> new TaintEvictionController(context.as("taint-eviction-controller"), holds));
         controllers.add(new LostNodeController(context.as("node-controller")));
         add(
                 OptionalController.POD_GC,

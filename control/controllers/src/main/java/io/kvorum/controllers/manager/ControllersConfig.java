@@ -19,17 +19,29 @@ public record ControllersConfig(
         Tuning tuning,
         ZoneId zone,
         boolean allowsLoopbackEndpoints) {
-    /** @param endedPodsKept the number of terminated pods to keep; 0 or less for all */
+    public static final Duration NODE_MONITOR_GRACE = Duration.ofSeconds(40);
+
+    /**
+     * @param endedPodsKept the number of terminated pods to keep; 0 or less for all
+     * @param heldTolerationSeconds the default tolerations, which do not expire if that endangers a pod's data; empty if all expire
+     */
     public record Tuning(
             int endedPodsKept,
             Duration nodeMonitorPeriod,
             AutoscalerSettings autoscaler,
-            Set<OptionalController> disabled) {
-        public static final Tuning DEFAULT =
-                new Tuning(12_500, Duration.ofSeconds(5), AutoscalerSettings.DEFAULT, Set.of());
+            Set<OptionalController> disabled,
+            Set<Long> heldTolerationSeconds) {
+        /** Upstream does not spread replicas again. */
+        public static final Tuning DEFAULT = new Tuning(
+                12_500,
+                Duration.ofSeconds(5),
+                AutoscalerSettings.DEFAULT,
+                Set.of(OptionalController.REPLICA_SPREAD),
+                Set.of());
 
         public Tuning {
             disabled = Set.copyOf(disabled);
+            heldTolerationSeconds = Set.copyOf(heldTolerationSeconds);
         }
     }
 
@@ -41,10 +53,18 @@ public record ControllersConfig(
     /** Upstream's defaults: /24 (/64) per node, a node grace period of 40 s, and the host's time zone. */
     public static ControllersConfig defaults(
             String clusterAuthorityPem, CertificateSigners signers, List<String> clusterCidrs) {
-        Duration grace = Duration.ofSeconds(40);
         ZoneId zone = ZoneId.systemDefault();
         return new ControllersConfig(
-                clusterAuthorityPem, signers, clusterCidrs, List.of(), 24, 64, grace, Tuning.DEFAULT, zone, false);
+                clusterAuthorityPem,
+                signers,
+                clusterCidrs,
+                List.of(),
+                24,
+                64,
+                NODE_MONITOR_GRACE,
+                Tuning.DEFAULT,
+                zone,
+                false);
     }
 
     public ControllersConfig withNodeMasks(int ipv4, int ipv6) {

@@ -38,6 +38,8 @@ public enum OptionalController {
     ATTRIBUTES_CLASS_PROTECTION("volumeattributesclass-protection-controller", ""),
     SERVICE_CIDR("service-cidr-controller", ""),
     AUTOSCALER("horizontal-pod-autoscaler-controller", "horizontalpodautoscaling"),
+    PULL_FAILURE("pull-failure-controller", ""),
+    REPLICA_SPREAD("replica-spread-controller", ""),
     /** Has no name, because in K3s it belongs to the cloud controller manager. */
     LOAD_BALANCER_CLEANUP("", "");
 

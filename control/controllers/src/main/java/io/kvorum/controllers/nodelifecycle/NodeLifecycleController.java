@@ -55,17 +55,21 @@ public final class NodeLifecycleController extends KeyedController {
     private final Informer<Node> nodes;
     private final Informer<Lease> leases;
     private final @Nullable NodeIpam ipam;
-    private final LocalVolumes localVolumes;
+    private final DataHolds holds;
     private final Map<String, Sign> signs = new ConcurrentHashMap<>();
     private final Set<String> registered = ConcurrentHashMap.newKeySet();
     private final Set<String> notReady = ConcurrentHashMap.newKeySet();
 
     /** @param ipam null if nodes get no pod CIDRs */
     public NodeLifecycleController(
-            ControllerContext context, @Nullable NodeIpam ipam, Duration grace, Duration longestPeriod) {
+            ControllerContext context,
+            @Nullable NodeIpam ipam,
+            DataHolds holds,
+            Duration grace,
+            Duration longestPeriod) {
         super("nodelifecycle", 4);
         this.ipam = ipam;
-        this.localVolumes = new LocalVolumes(context.informers());
+        this.holds = holds;
         this.context = context;
         this.grace = grace;
         this.period = grace.dividedBy(4).compareTo(longestPeriod) < 0 ? grace.dividedBy(4) : longestPeriod;
@@ -276,10 +280,10 @@ public final class NodeLifecycleController extends KeyedController {
     private void markPodsNotReady(Node node) {
         context.pods().onNode(node.getMetadata().getName()).stream()
                 .filter(PodState::isReady)
-                .forEach(this::markNotReady);
+                .forEach(pod -> markNotReady(pod, node));
     }
 
-    private void markNotReady(Pod pod) {
+    private void markNotReady(Pod pod, Node node) {
         context.api()
                 .changeStatus(
                         Pod.class,
@@ -295,11 +299,6 @@ public final class NodeLifecycleController extends KeyedController {
                                 .endStatus()
                                 .build());
         context.events().warning(pod, "NodeNotReady", "Node is not ready");
-        localVolumes
-                .claimOf(pod)
-                .map(claim ->
-                        "The pod cannot move, because the volume of claim %s is on node %s. It resumes when that node returns."
-                                .formatted(claim, pod.getSpec().getNodeName()))
-                .ifPresent(message -> context.events().warning(pod, "WaitingForNode", message));
+        holds.explain(pod, node).ifPresent(message -> context.events().warning(pod, "WaitingForNode", message));
     }
 }

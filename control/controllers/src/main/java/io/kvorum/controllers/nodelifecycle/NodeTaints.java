@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.TaintBuilder;
+import io.kvorum.client.failover.FailoverRules;
 import io.kvorum.controllers.OptionalFields;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.Set;
 /** Computes the taints that a node's conditions require. Pure functions. */
 final class NodeTaints {
     static final String NOT_READY = "node.kubernetes.io/not-ready";
-    static final String UNREACHABLE = "node.kubernetes.io/unreachable";
+    static final String UNREACHABLE = FailoverRules.UNREACHABLE;
     private static final Set<String> OWN_NO_SCHEDULE = Set.of(
             NOT_READY,
             UNREACHABLE,

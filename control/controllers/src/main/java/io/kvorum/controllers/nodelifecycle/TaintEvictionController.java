@@ -5,9 +5,11 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.client.failover.FailoverRules;
 import io.kvorum.client.informer.Informer;
 import io.kvorum.client.objects.DisruptionTarget;
 import io.kvorum.client.objects.HostOutage;
+import io.kvorum.client.objects.NodeState;
 import io.kvorum.client.objects.PodState;
 import io.kvorum.client.objects.Tolerations;
 import io.kvorum.client.reconcile.Result;
@@ -20,7 +22,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** Deletes pods from nodes whose NoExecute taints they tolerate no longer. Reads pods, nodes and volumes; deletes pods. */
+/**
+ * Deletes pods from nodes whose NoExecute taints they tolerate no longer. The {@link FailoverRules} end or extend the default toleration of a
+ * failed node. Reads pods, nodes and volumes; deletes pods.
+ */
 public final class TaintEvictionController extends KeyedController {
 
     private static final DisruptionTarget EVICTED =
@@ -29,7 +34,8 @@ public final class TaintEvictionController extends KeyedController {
     private final ControllerContext context;
     private final Informer<Pod> pods;
     private final Informer<Node> nodes;
-    private final EarlyEviction earlyEviction;
+    private final FailoverRules rules;
+    private final DataHolds holds;
 
     /** Scheduled evictions by pod. An entry is removed when the pod or the reason for the eviction is gone. */
     private final Map<ObjectKey, Countdown> countdowns = new ConcurrentHashMap<>();
@@ -37,12 +43,13 @@ public final class TaintEvictionController extends KeyedController {
     /** {@code tolerationSeconds} count from the time when this controller first saw the pod on the tainted node. */
     private record Countdown(String uid, long startNanos) {}
 
-    public TaintEvictionController(ControllerContext context) {
+    public TaintEvictionController(ControllerContext context, DataHolds holds) {
         super("taint-eviction", 2);
         this.context = context;
         this.pods = context.informers().of(Pod.class);
         this.nodes = context.informers().of(Node.class);
-        this.earlyEviction = new EarlyEviction(new LocalVolumes(context.informers()));
+        this.rules = holds.rules();
+        this.holds = holds;
 
         pods.onChange((before, after) -> {
             boolean matters = before == null
@@ -59,6 +66,7 @@ public final class TaintEvictionController extends KeyedController {
         nodes.onChange((before, after) -> {
             if (after != null
                     && (HostOutage.isConfirmed(after)
+                            || NodeState.isOutOfService(after)
                             || !noExecute(after).equals(before == null ? List.of() : noExecute(before)))) {
                 context.pods().onNode(after.getMetadata().getName()).forEach(pod -> enqueue(ObjectKey.of(pod)));
             }
@@ -110,10 +118,13 @@ public final class TaintEvictionController extends KeyedController {
     /** How long the pod may stay; empty if there is no limit. For each taint the first matching toleration applies. */
     private Optional<Duration> tolerated(Pod pod, Node node) {
         List<Taint> taints = noExecute(node);
-        if (earlyEviction.appliesTo(pod, node, taints)) {
+        if (HostOutage.isConfirmed(node)
+                && taints.stream().anyMatch(taint -> NodeTaints.UNREACHABLE.equals(taint.getKey()))
+                && mayLeaveEarly(pod)) {
             return Optional.of(Duration.ZERO);
         }
         return taints.stream()
+                .filter(taint -> holds.reason(pod, node, taint.getKey()).isEmpty())
                 .flatMap(taint -> pod.getSpec().getTolerations().stream()
                         .filter(toleration -> Tolerations.tolerates(toleration, taint))
                         .findFirst()
@@ -121,5 +132,12 @@ public final class TaintEvictionController extends KeyedController {
                         .orElse(Stream.of(0L)))
                 .min(Long::compare)
                 .map(seconds -> Duration.ofSeconds(Math.clamp(seconds, 0, Integer.MAX_VALUE)));
+    }
+
+    /** A controller that names the node in its pods would create each replacement there, and the evictions would never end. */
+    private boolean mayLeaveEarly(Pod pod) {
+        boolean isCreatedOnFailedNode = PodState.phase(pod).equals("Pending")
+                && PodState.condition(pod, "PodScheduled").isEmpty();
+        return !isCreatedOnFailedNode && !PodState.isFinished(pod) && rules.isEvictedEarly(pod);
     }
 }

@@ -21,6 +21,7 @@ import io.kvorum.controllers.MutationCache;
 import io.kvorum.controllers.OptionalFields;
 import io.kvorum.controllers.Owners;
 import io.kvorum.controllers.PodControl;
+import io.kvorum.controllers.PodMoves;
 import io.kvorum.controllers.PodTemplates;
 import io.kvorum.controllers.ScaleDownOrder;
 import java.time.Duration;
@@ -80,6 +81,7 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
                 || !PodState.condition(before, "Ready").equals(PodState.condition(after, "Ready"))
                 || !Objects.equals(
                         before.getMetadata().getLabels(), after.getMetadata().getLabels())
+                || PodMoves.requestsSurge(before) != PodMoves.requestsSurge(after)
                 || !Owners.controllerOf(before).equals(Owners.controllerOf(after));
     }
 
@@ -114,7 +116,9 @@ public final class ReplicaController<T extends HasMetadata> extends KeyedControl
                 candidates,
                 pod -> LabelSelectors.matches(selector, pod.getMetadata().getLabels()));
         MinReady minReady = MinReady.of(replicated.minReadySeconds(owner), context.clock());
-        int missing = replicated.replicas(owner) - active.size();
+        int replicas = replicated.replicas(owner);
+        int surge = replicas > 1 && active.stream().anyMatch(PodMoves::requestsSurge) ? 1 : 0;
+        int missing = replicas + surge - active.size();
         try {
             if (isUpToDate
                     && missing != 0

@@ -53,7 +53,10 @@ public final class NodeChooser {
         }
         Filters filters = new Filters(pod, cluster);
         Rejections rejections = new Rejections();
-        NodeInfo[] feasible = feasibleCandidates(pod, filters);
+        NodeInfo[] feasible = pod.isReplacement() ? feasibleWithImages(pod, nodes, filters) : new NodeInfo[0];
+        if (feasible.length == 0) {
+            feasible = feasibleCandidates(pod, filters);
+        }
         if (feasible.length == 0) {
             feasible = sample(nodes, filters, rejections);
         }
@@ -73,6 +76,14 @@ public final class NodeChooser {
         return NodeFilters.hasConflictingNames(pod.requiredNodes())
                 ? Optional.of("pod affinity terms conflict")
                 : VolumeFilters.obstacle(pod, cluster);
+    }
+
+    /** Searches all nodes, because in a large cluster a sample may miss the few that have the images. */
+    private NodeInfo[] feasibleWithImages(PodInfo pod, NodeInfo[] nodes, Filters filters) {
+        NodeInfo[] holders = Arrays.stream(nodes)
+                .filter(new RequiredImages(pod.pod())::areOn)
+                .toArray(NodeInfo[]::new);
+        return holders.length == 0 ? holders : sample(holders, filters, new Rejections());
     }
 
     /** Returns the feasible nodes among the few nodes to which the pod or its volumes are restricted, if there is such a restriction. */

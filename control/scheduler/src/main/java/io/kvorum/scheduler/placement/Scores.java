@@ -20,6 +20,9 @@ final class Scores {
     private static final long MOST = 100;
     private static final long MIB = 1024 * 1024;
 
+    /** Outweighs only a small difference in load, because a node copies a missing image from another node within seconds. */
+    private static final long ALL_IMAGES = 10;
+
     private final Scoring scoring;
 
     Scores(Scoring scoring) {
@@ -38,8 +41,9 @@ final class Scores {
         addRelative(total, -scoring.weight(Scoring.TAINT_TOLERATION), untolerated(pod, nodes));
         addRelative(total, scoring.weight(Scoring.NODE_AFFINITY), nodePreferences(pod, nodes));
         addStretched(total, scoring.weight(Scoring.POD_AFFINITY), affinities.preferences(nodes));
-        addUncrowded(
-                total, scoring.weight(Scoring.TOPOLOGY_SPREAD), TopologySpread.crowds(pod, spread, nodes, cluster));
+        long[] crowds = TopologySpread.crowds(pod, spread, nodes, cluster);
+        addUncrowded(total, scoring.weight(Scoring.TOPOLOGY_SPREAD), crowds);
+        addAllImages(total, scoring.weight(Scoring.IMAGE_LOCALITY), pod, nodes, crowds);
         return total;
     }
 
@@ -83,6 +87,18 @@ final class Scores {
         long most = 1000 * MIB * Math.max(1, containers.size());
         for (int index = 0; bytes != null && index < nodes.length; index++) {
             total[index] += weight * ((Math.clamp(bytes[index], least, most) - least) * MOST / (most - least));
+        }
+    }
+
+    /** Favours the nodes that can start the pod at once, but only among the least crowded ones, so that replicas still spread. */
+    private static void addAllImages(
+            long[] total, long weight, PodInfo pod, NodeInfo[] nodes, long @Nullable [] crowds) {
+        RequiredImages images = new RequiredImages(pod.pod());
+        long least = crowds == null ? 0 : min(crowds);
+        for (int index = 0; weight > 0 && index < nodes.length; index++) {
+            if ((crowds == null || crowds[index] == least) && images.areOn(nodes[index])) {
+                total[index] += weight * ALL_IMAGES;
+            }
         }
     }
 

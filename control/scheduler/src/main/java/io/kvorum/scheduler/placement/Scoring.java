@@ -34,6 +34,10 @@ public record Scoring(Map<String, Integer> weights, ResourceScoring resources) {
                     2),
             ResourceScoring.DEFAULT);
 
+    /** Only the preferences that pods and nodes state. */
+    static final Scoring PREFERENCES =
+            new Scoring(Map.of(TAINT_TOLERATION, 3, NODE_AFFINITY, 2, POD_AFFINITY, 2), ResourceScoring.DEFAULT);
+
     public Scoring {
         weights = Map.copyOf(weights);
     }

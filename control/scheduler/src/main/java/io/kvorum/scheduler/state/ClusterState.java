@@ -20,16 +20,16 @@ public final class ClusterState {
     /** Receives the changes that can make a pending pod schedulable. */
     public interface Observer {
         /** Reports a pod that now counts on a node, or the new version of a changed one. */
-        void placed(PodInfo pod);
+        default void placed(PodInfo pod) {}
 
         /** Reports the old version of a pod that keeps its resources, but has other labels or has begun to terminate. */
-        void reclassified(PodInfo before);
+        default void reclassified(PodInfo before) {}
 
         /** Reports a pod that no longer counts on its node, or whose nomination has ended. */
-        void removed(PodInfo pod);
+        default void removed(PodInfo pod) {}
 
         /** Reports a node that was added or removed, or that changed in a way that filters read. */
-        void nodeChanged();
+        default void nodeChanged() {}
     }
 
     private final Map<String, NodeInfo> byName = new HashMap<>();
@@ -76,6 +76,10 @@ public final class ClusterState {
 
     public boolean isPlaced(String uid) {
         return placed.containsKey(uid);
+    }
+
+    public Optional<PodInfo> placed(String uid) {
+        return Optional.ofNullable(placed.get(uid));
     }
 
     public void put(Node node) {

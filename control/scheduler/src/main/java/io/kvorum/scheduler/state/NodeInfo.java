@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.ContainerImage;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Taint;
+import io.kvorum.client.image.NodeImages;
 import io.kvorum.client.objects.LoadBalancerPorts;
 import io.kvorum.client.objects.NodeState;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ public final class NodeInfo {
     private Resources allocatable = Resources.NONE;
     private long allocatablePods;
     private Map<String, Long> imageBytes = Map.of();
+    private NodeImages images = NodeImages.parse("");
     private Set<String> loadBalancerPorts = Set.of();
     private Set<String> disksInUse = Set.of();
     private FreeVolumes.@Nullable Reachable reachablePools;
@@ -76,6 +78,11 @@ public final class NodeInfo {
 
     public Map<String, Long> imageBytes() {
         return imageBytes;
+    }
+
+    /** The node's report of the images that it can start. */
+    public NodeImages images() {
+        return images;
     }
 
     /** The index in {@link Nodes#inOrder}. */
@@ -173,6 +180,7 @@ public final class NodeInfo {
         allocatable = resources;
         allocatablePods = resources.of("pods");
         imageBytes = imagesOf(newer);
+        images = NodeImages.of(newer);
         loadBalancerPorts = ports;
         disksInUse = disks;
         return !isSame;

@@ -28,6 +28,7 @@ public final class PodInfo {
     private Pod pod;
     private @Nullable List<TopologySpreadConstraint> profileConstraints;
     private @Nullable NodeInfo node;
+    private boolean isReplacement;
 
     private PodInfo(Pod pod) {
         this.pod = pod;
@@ -38,8 +39,21 @@ public final class PodInfo {
         this.claims = hasClaims(pod) ? PodClaims.of(pod) : List.of();
     }
 
+    private PodInfo(Pod pod, PodInfo parsed) {
+        this.pod = pod;
+        this.requests = parsed.requests;
+        this.assumed = parsed.assumed;
+        this.hostPorts = parsed.hostPorts;
+        this.claims = parsed.claims;
+    }
+
     public static PodInfo of(Pod pod) {
         return new PodInfo(pod);
+    }
+
+    /** Returns the PodInfo of a pod with the same spec, without parsing it again. */
+    public PodInfo sharedWith(Pod other) {
+        return new PodInfo(other, this);
     }
 
     private static boolean hasClaims(Pod pod) {
@@ -80,6 +94,15 @@ public final class PodInfo {
 
     public void spreadBy(List<TopologySpreadConstraint> constraints) {
         profileConstraints = constraints;
+    }
+
+    /** Returns true if the pod replaces one that was lost, so that a node with its images outranks all preferences. */
+    public boolean isReplacement() {
+        return isReplacement;
+    }
+
+    public void setReplacement(boolean replacesLostPod) {
+        isReplacement = replacesLostPod;
     }
 
     public String uid() {

@@ -169,7 +169,7 @@ public record Resources(long cpu, long memory, Map<String, Long> others) {
 
     private static @Nullable ContainerStatus statusWithResources(List<ContainerStatus> statuses, String container) {
         for (ContainerStatus status : statuses) {
-            if (status.getName().equals(container) && status.getResources() != null) {
+            if (Objects.equals(status.getName(), container) && status.getResources() != null) {
                 return status;
             }
         }

@@ -244,13 +244,8 @@ public record KubeletConfig(
             return of(KubeletSettings.DEFAULTS);
         }
 
-        /** Parses the settings, with upstream's Lease renewal interval. */
-        public static Limits of(KubeletSettings settings) {
-            return of(settings, Duration.ofSeconds(10));
-        }
-
         /** @throws io.kvorum.model.OperatorError if a setting is invalid */
-        public static Limits of(KubeletSettings settings, Duration leaseRenewal) {
+        public static Limits of(KubeletSettings settings) {
             Map<KubeletOption<?>, Object> values = new HashMap<>();
             KubeletOptions.all().forEach(option -> values.put(option, settings.get(option)));
             return new Limits(
@@ -264,7 +259,7 @@ public record KubeletConfig(
                     PodSecurity.of(settings),
                     IsolationSettings.of(settings),
                     ShutdownSettings.of(settings),
-                    leaseRenewal);
+                    Duration.ofSeconds(10));
         }
 
         private static ImageGcPolicy imageRules(KubeletSettings settings) {

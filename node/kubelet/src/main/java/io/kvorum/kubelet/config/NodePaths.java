@@ -110,6 +110,10 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
         return agent.resolveSibling("replicated");
     }
 
+    public Path imagePlan() {
+        return NodeFile.IMAGE_PLAN.inAgent(agent);
+    }
+
     /** Records which namespaces may use the images that were pulled with credentials. */
     public Path imagePullRecords() {
         return NodeFile.IMAGE_PULLS.inAgent(agent);

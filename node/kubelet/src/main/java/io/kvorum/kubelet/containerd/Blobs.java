@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /** A directory of image manifests, configurations and layers, each named by its SHA-256 digest. Thread-safe. */
-record Blobs(Path directory) {
+public record Blobs(Path directory) {
     static final String PLUGIN = "io.containerd.content.v1.content";
     static final Pattern DIGEST = Pattern.compile("sha256:[0-9a-f]{64}");
 
@@ -28,7 +28,7 @@ record Blobs(Path directory) {
     private static final long LARGEST_READ_BYTES = 256 << 10;
 
     /** The blobs of containerd's content store. */
-    static Blobs of(NodePaths paths) {
+    public static Blobs of(NodePaths paths) {
         return new Blobs(paths.containerdRoot().resolve(PLUGIN).resolve("blobs/sha256"));
     }
 
@@ -39,7 +39,7 @@ record Blobs(Path directory) {
                 .toList();
     }
 
-    Path file(String digest) {
+    public Path file(String digest) {
         return directory.resolve(digest.substring(PREFIX.length()));
     }
 
@@ -51,7 +51,7 @@ record Blobs(Path directory) {
     }
 
     /** Returns the digest of a manifest or index, and all digests that it references. Their blobs need not exist. */
-    Set<String> reachableFrom(String digest) throws IOException {
+    public Set<String> reachableFrom(String digest) throws IOException {
         Set<String> found = new TreeSet<>();
         List<String> unread = new ArrayList<>(List.of(digest));
         while (!unread.isEmpty()) {

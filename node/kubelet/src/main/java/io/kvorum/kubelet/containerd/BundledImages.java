@@ -20,15 +20,15 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The distribution's image archives. Those of Kvorum's components are imported under the names that they contain. A stand-in, which
- * imitates another project's image for hosts without a registry, is imported under a name of its own, so that it never hides the real
- * image. Thread-safe.
+ * The distribution's image archives. Those of Kvorum's components are imported under the names that they contain. Traefik's is a stand-in
+ * for hosts without a registry, and is imported under a name of its own, so that it never hides the real image. Thread-safe.
  */
 final class BundledImages {
-    private static final List<String> STAND_INS = List.of("busybox.tar", "nginx.tar");
-
     /** Is older than the image that it stands for, and is imported on demand. */
     private static final String TRAEFIK = "traefik.tar";
+
+    /** Its registry cannot exist, so no pull can replace it. */
+    private static final String STAND_IN = "stand-in.invalid/traefik:bundled";
 
     private static final List<String> COMPONENTS = List.of("pause.tar", "k3s.tar");
     /** The third entry of every archive that Kvorum's build creates. */
@@ -49,7 +49,7 @@ final class BundledImages {
 
     /** The archives that every node imports at startup. */
     List<Path> atStartup() {
-        return Stream.concat(COMPONENTS.stream(), STAND_INS.stream())
+        return COMPONENTS.stream()
                 .map(directory::resolve)
                 .filter(Files::isRegularFile)
                 .toList();
@@ -77,15 +77,13 @@ final class BundledImages {
 
     /** Returns the name of the stand-in for an image, given its full name. */
     Optional<String> standInFor(String image) {
-        return (image.contains("traefik") ? importable() : atStartup())
-                .stream()
-                        .flatMap(archive -> standInName(archive)
-                                .filter(_ -> namesIn(archive).contains(image))
-                                .stream())
-                        .findFirst();
+        return Optional.of(onDemand().resolve(TRAEFIK))
+                .filter(_ -> image.contains("traefik"))
+                .flatMap(archive ->
+                        standInName(archive).filter(_ -> namesIn(archive).contains(image)));
     }
 
-    /** The startup archives and the stand-ins. */
+    /** The startup archives and the stand-in. */
     List<Path> importable() {
         return Stream.concat(
                         atStartup().stream(),
@@ -94,11 +92,9 @@ final class BundledImages {
                 .toList();
     }
 
-    /** Returns the name of the stand-in with this archive's file name. Its registry cannot exist, so no pull can replace it. */
+    /** Returns the stand-in's name if this bundled archive contains it. A release can have the real image instead. */
     static Optional<String> standInName(Path archive) {
-        return Optional.of(archive.getFileName().toString())
-                .filter(file -> STAND_INS.contains(file) || (file.equals(TRAEFIK) && isOwnBuild(archive)))
-                .map(file -> "stand-in.invalid/" + file.replace(".tar", ":bundled"));
+        return Optional.of(STAND_IN).filter(_ -> archive.endsWith(TRAEFIK) && isOwnBuild(archive));
     }
 
     private static boolean isOwnBuild(Path archive) {

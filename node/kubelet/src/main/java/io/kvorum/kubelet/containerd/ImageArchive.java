@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.containerd;
 
+import io.kvorum.client.image.ImageReferences;
 import io.kvorum.process.Command;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,9 +56,10 @@ record ImageArchive(Path file) {
             JSON.readerFor(JsonNode.class)
                     .<JsonNode>readValues(JSON.createParser(indexes))
                     .forEachRemaining(document -> {
-                        document.findValues(NAME).forEach(name -> names.add(fullName(name.asString())));
+                        document.findValues(NAME).forEach(name -> names.add(ImageReferences.fullName(name.asString())));
                         document.findValues("RepoTags")
-                                .forEach(tags -> tags.forEach(tag -> names.add(fullName(tag.asString()))));
+                                .forEach(tags ->
+                                        tags.forEach(tag -> names.add(ImageReferences.fullName(tag.asString()))));
                     });
         } catch (JacksonException malformed) {
             return names; // ctr reports what is wrong with the archive
@@ -70,17 +72,5 @@ record ImageArchive(Path file) {
         return readBy(List.of("tar", "-xOf"), List.of("index.json", "./index.json", "manifest.json", "./manifest.json"))
                 .run()
                 .output();
-    }
-
-    /** Adds what containerd assumes: {@code nginx} is {@code docker.io/library/nginx:latest}. */
-    static String fullName(String image) {
-        int slash = image.indexOf('/');
-        String first = slash < 0 ? "" : image.substring(0, slash);
-        boolean hasRegistry = first.contains(".") || first.contains(":") || first.equals("localhost");
-        String name = hasRegistry ? image : "docker.io/" + image;
-        if (name.startsWith("docker.io/") && name.indexOf('/', "docker.io/".length()) < 0) {
-            name = "docker.io/library/" + name.substring("docker.io/".length());
-        }
-        return name.indexOf(':', name.lastIndexOf('/')) < 0 ? name + ":latest" : name;
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.containerd;
 
+import io.kvorum.client.image.ImageReferences;
 import io.kvorum.cri.ImageRecords;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.kubelet.image.ImagePulls;
@@ -81,7 +82,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
         Files.createDirectories(directory);
     }
 
-    List<String> importCommand() {
+    public List<String> importCommand() {
         return importCommand;
     }
 
@@ -103,8 +104,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
             if ((Integer.bitCount(scans) == 1 || scans % MOST_SCANS_BETWEEN_RETRIES == 0)
                     && importKeepingSupplied(archive, imported)) {
                 count++;
-                Set<String> names = isBundled(archive) ? bundled.importedNames(archive) : namesIn(archive);
-                imported.setProperty(CONTENT + name, String.join(" ", names));
+                imported.setProperty(CONTENT + name, String.join(" ", namesIn(archive)));
                 imported.setProperty(name, mark);
             } else {
                 stillFailing.put(name + mark, scans + 1);
@@ -125,7 +125,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
      */
     @Override
     public boolean bring(String image) {
-        String name = ImageArchive.fullName(image);
+        String name = ImageReferences.fullName(image);
         String anyTag = TAG.matcher(name).replaceFirst(ANY);
         for (Path archive : archives(bundled.onDemand())) {
             Set<String> names = bundled.importedNames(archive);
@@ -141,6 +141,14 @@ public final class ImageArchives implements ImagePulls.SpareImages {
         return false;
     }
 
+    @Override
+    public boolean has(String image) {
+        String name = ImageReferences.fullName(image);
+        List<String> names = List.of(name, TAG.matcher(name).replaceFirst(ANY));
+        return archives(bundled.onDemand()).stream()
+                .anyMatch(archive -> !Collections.disjoint(bundled.importedNames(archive), names));
+    }
+
     /**
      * Imports an archive again after its image was removed. Thread-safe.
      *
@@ -148,7 +156,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
      */
     @Override
     public boolean bringBack(String image) {
-        String name = ImageArchive.fullName(image);
+        String name = ImageReferences.fullName(image);
         Properties imported = readNotes();
         return Stream.concat(archives(directory).stream(), bundled.importable().stream())
                 .filter(archive -> (isBundled(archive)
@@ -160,7 +168,7 @@ public final class ImageArchives implements ImagePulls.SpareImages {
 
     @Override
     public Optional<String> standInFor(String image) {
-        String name = ImageArchive.fullName(image);
+        String name = ImageReferences.fullName(image);
         return bundled.standInFor(name).filter(_ -> !images().contains(name));
     }
 

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.containerd;
 
+import io.kvorum.client.image.ImageReferences;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.ImageRecords;
 import io.kvorum.cri.runtime.Image;
@@ -85,7 +86,7 @@ public final class ImageRepair {
     /** Pods get a removed image back from its archive, but containerd can only pull the pause image. */
     public void restorePauseImage() {
         if (cri.imageStatus(settings.pauseImage()).isEmpty()) {
-            archives.importAgain(ImageArchive.fullName(settings.pauseImage())::equals);
+            archives.importAgain(ImageReferences.fullName(settings.pauseImage())::equals);
         }
     }
 

@@ -3,13 +3,11 @@ package io.kvorum.kubelet.containerd;
 import io.kvorum.cri.ImageRecords;
 import io.kvorum.files.Directories;
 import io.kvorum.kubelet.config.NodePaths;
-import io.kvorum.process.Command;
 import io.kvorum.process.CommandFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +15,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.databind.ObjectMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Keeps the names of images and hard links to their blobs while a repair removes them from containerd, and imports them again. An
@@ -27,7 +22,6 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class RetainedImages {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedImages.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path directory;
     private final Blobs store;
@@ -37,7 +31,7 @@ final class RetainedImages {
     RetainedImages(NodePaths paths) {
         this.directory = paths.containerdRoot().resolve("retained-images");
         this.store = Blobs.of(paths);
-        this.retained = new Blobs(directory.resolve("blobs/sha256"));
+        this.retained = new ImageLayout(directory).blobs();
         this.names = new ImageNamesFile(directory.resolve("image-names"));
     }
 
@@ -74,7 +68,7 @@ final class RetainedImages {
                     .filter(name -> target.equals(missing.get(name)))
                     .toList();
             try {
-                restore(target, aliases, importCommand);
+                new ImageLayout(directory).importAs(aliases, target, importCommand);
                 LOG.atInfo().addKeyValue("images", aliases).log("restored an image from its retained blobs");
             } catch (CommandFailed | NoSuchFileException failure) {
                 LOG.atError()
@@ -83,47 +77,6 @@ final class RetainedImages {
                         .addKeyValue("reason", failure.getMessage())
                         .log("failed to restore an image; pull or import it again, or restart to retry");
             }
-        }
-    }
-
-    private void restore(ImageRecords.Target target, List<String> aliases, List<String> importCommand)
-            throws IOException {
-        ObjectNode index = JSON.createObjectNode().put("schemaVersion", 2);
-        ArrayNode manifests = index.putArray("manifests");
-        for (String name : aliases) {
-            manifests
-                    .addObject()
-                    .put("mediaType", target.mediaType())
-                    .put("digest", target.digest())
-                    .put("size", Files.size(retained.file(target.digest())))
-                    .putObject("annotations")
-                    .put(ImageArchive.NAME, name);
-        }
-        Files.writeString(directory.resolve("index.json"), index.toString());
-        Files.writeString(directory.resolve("oci-layout"), "{\"imageLayoutVersion\":\"1.0.0\"}");
-        List<String> files = new ArrayList<>(List.of("oci-layout", "index.json"));
-        long bytes = 0;
-        for (String digest : retained.reachableFrom(target.digest())) {
-            if (Files.exists(retained.file(digest))) {
-                files.add(directory.relativize(retained.file(digest)).toString());
-                bytes += Files.size(retained.file(digest));
-            }
-        }
-        List<String> words =
-                new ArrayList<>(List.of("sh", "-c", "tar -cf - -C \"$0\" -T - | \"$@\" -", directory.toString()));
-        words.addAll(importCommand);
-        runImport(new Command(words, String.join("\n", files) + "\n", ImageArchive.deadline(bytes)));
-    }
-
-    /** containerd adds the image's ID as a name when the first name appears. An import that creates it at the same time fails. */
-    private static void runImport(Command command) {
-        try {
-            command.runOrThrow();
-        } catch (CommandFailed failure) {
-            if (!String.valueOf(failure.getMessage()).contains("already exists")) {
-                throw failure;
-            }
-            command.runOrThrow();
         }
     }
 

@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -86,11 +87,35 @@ public final class ImageGarbageCollector {
     /** Removes all unused images, for a node under disk pressure. */
     public void removeAllUnused() {
         remove(unused(clock.instant()), () -> true);
+        removeCopies(() -> true);
+    }
+
+    /** Removes unused images, and then the copies that wait for a failover, until there is room. */
+    public void makeRoom(BooleanSupplier isNeeded) {
+        if (rules.highPercent() < 100) { // Otherwise the administrator has turned the collection off.
+            remove(unused(clock.instant()), isNeeded);
+        }
+        removeCopies(isNeeded);
+    }
+
+    private void removeCopies(BooleanSupplier isNeeded) {
+        Set<String> used = images.used();
+        Set<String> copies = images.copies();
+        // A registry may have the others.
+        remove(
+                images.all().stream()
+                        .filter(image -> copies.contains(image.id()) && !used.contains(image.id()))
+                        .filter(StoredImage::isReplaceable)
+                        .sorted(Comparator.comparing(
+                                image -> image.names().stream().noneMatch(name -> name.contains("@"))))
+                        .toList(),
+                isNeeded);
     }
 
     /** The removable images, least recently used first. */
     private List<StoredImage> unused(Instant now) {
-        Set<String> used = images.used();
+        Set<String> used = new HashSet<>(images.used());
+        used.addAll(images.copies());
         // Images that exist at startup do not count as new.
         Instant firstSeen = isFirstLook ? Instant.MIN : now;
         isFirstLook = false;

@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Parses image references: an optional registry, a lower-case path, and an optional tag and digest. Pure. */
-final class ImageName {
+public final class ImageName {
     private static final String HOST =
             "(?:[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?(?:\\.[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?)*"
                     + "|\\[[a-fA-F0-9:]+\\])(?::[0-9]+)?";
@@ -31,7 +31,7 @@ final class ImageName {
         return text.equals(text.toLowerCase(Locale.ROOT));
     }
 
-    static boolean isValid(String name) {
+    public static boolean isValid(String name) {
         return name.length() <= 512 && NAME.matcher(name).matches();
     }
 }

@@ -5,8 +5,18 @@ import java.util.List;
 
 /** Result of requesting an image. */
 public sealed interface ImagePullResult {
-    /** The image is on the node; {@code how} is the message of the Pulled event. */
-    record Ready(String how) implements ImagePullResult {}
+    /**
+     * The image is on the node.
+     *
+     * @param how the message of the event
+     * @param reference the name to pass to the runtime
+     * @param isSubstitute true if the registry was unreachable, and may have a newer version
+     */
+    record Ready(String how, String reference, boolean isSubstitute) implements ImagePullResult {
+        static Ready of(String how, String reference) {
+            return new Ready(how, reference, false);
+        }
+    }
 
     /** The image is being pulled; the caller is notified when the pull finishes. */
     record Underway() implements ImagePullResult {}

@@ -2,6 +2,7 @@ package io.kvorum.kubelet.image;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.client.image.ImagePlan;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.AuthConfig;
@@ -9,19 +10,14 @@ import io.kvorum.cri.runtime.Image;
 import io.kvorum.kubelet.desired.ClusterObjects;
 import io.kvorum.model.task.Threads;
 import java.math.BigDecimal;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.BooleanSupplier;
 
 /**
  * Pulls images according to each container's pull policy. Pulls run on separate threads, limited by {@link PullSlots}, so that a slow
@@ -33,13 +29,16 @@ public final class ImagePulls {
     /** The registry timeout if the image is already on the node. */
     private static final Duration TIMEOUT_WITH_SPARE = Duration.ofSeconds(10);
 
+    private static final String ALWAYS = "Always";
+    private static final String NEVER = "Never";
+
     private record Request(String podUid, String container, String image) {}
 
     /** The state of a pull; {@code failures} counts consecutive failures. */
     private sealed interface Pull {
         record Running(int failures) implements Pull {}
 
-        record Done(String how) implements Pull {}
+        record Done(ImagePullResult.Ready ready) implements Pull {}
 
         record Failed(String message, int failures, Instant retryAt, boolean told) implements Pull {}
     }
@@ -48,8 +47,8 @@ public final class ImagePulls {
     private final SpareImages spare;
     private final StandIns standIns;
     private final PullCredentials credentials;
-    private final NodeCredentials ownCredentials;
-    private final PullRecords records;
+    private final Sources sources;
+    private final SiteImages site;
     private final Duration deadline;
     private final InstantSource clock;
     private final PullSlots slots;
@@ -82,18 +81,19 @@ public final class ImagePulls {
             return false;
         }
 
+        /** Returns true if {@link #bring} would import the image. */
+        default boolean has(String image) {
+            return false;
+        }
+
         /** Returns the name of the image's bundled stand-in, which {@link #bringBack} can import. */
         default Optional<String> standInFor(String image) {
             return Optional.empty();
         }
     }
 
-    /**
-     * The sources of registry credentials.
-     *
-     * @param records the directory that records who may use images that were pulled with a pod's credentials
-     */
-    public record Access(ClusterObjects secrets, NodeCredentials ofNode, Path records) {}
+    /** The places from which an image can come. */
+    public record Sources(RegistryPulls registry, RegistryProbe probe, SpareImages spare, SiteImages site) {}
 
     /**
      * @param deadline of one pull
@@ -101,17 +101,30 @@ public final class ImagePulls {
      */
     public record Limits(Duration deadline, int parallel) {}
 
-    public ImagePulls(CriClient cri, SpareImages spare, Access access, Limits limits, InstantSource clock) {
-        this.cri = cri;
-        this.spare = spare;
+    public ImagePulls(Sources sources, ClusterObjects secrets, Limits limits, InstantSource clock) {
+        this.sources = sources;
+        this.cri = sources.registry().cri();
+        this.spare = sources.spare();
+        this.site = sources.site();
         this.standIns = new StandIns(cri, spare);
-        this.credentials = new PullCredentials(access.secrets()::secret);
-        this.ownCredentials = access.ofNode();
-        this.records = new PullRecords(
-                access.records(), image -> cri.imageStatus(image).map(Image::getId));
+        this.credentials = new PullCredentials(secrets::secret);
         this.deadline = limits.deadline();
         this.slots = new PullSlots(limits.parallel(), Duration.ofMinutes(5));
         this.clock = clock;
+    }
+
+    /** Starts to find out whether the registry responds, while the pod's sandbox is being created. */
+    public void prepare(Container container) {
+        if (!site.requiresRegistry()
+                && ALWAYS.equals(container.getImagePullPolicy())
+                && ImageName.isValid(container.getImage())) {
+            sources.probe().prepare(container.getImage());
+        }
+    }
+
+    /** Returns true while a pod waits for an image. Retries do not count, because they go on for as long as a registry is away. */
+    public boolean isBusy() {
+        return pulls.values().stream().anyMatch(new Pull.Running(0)::equals);
     }
 
     /**
@@ -129,16 +142,12 @@ public final class ImagePulls {
             case Pull.Running _ -> new ImagePullResult.Underway();
             case Pull.Done done -> {
                 pulls.remove(request);
-                yield new ImagePullResult.Ready(done.how());
+                yield done.ready();
             }
-            case Pull.Failed failed when clock.instant().isBefore(failed.retryAt()) -> answer(request, failed);
+            case Pull.Failed failed
+            when clock.instant().isBefore(failed.retryAt()) -> answer(request, container, failed);
             case Pull.Failed failed -> begin(pod, container, request, whenDone, failed.failures());
         };
-    }
-
-    /** Returns the name to pass to the runtime for an image that {@link #require} has reported as ready. */
-    public String reference(String image) {
-        return standIns.reference(image);
     }
 
     /** Notified when a pull starts and finishes. */
@@ -148,7 +157,13 @@ public final class ImagePulls {
         void ended();
     }
 
-    private ImagePullResult answer(Request request, Pull.Failed failed) {
+    private ImagePullResult answer(Request request, Container container, Pull.Failed failed) {
+        if (policyOf(container).equals(NEVER)) {
+            return new ImagePullResult.Missing(
+                    "ErrImageNeverPull",
+                    "Container image \"%s\" is not present with pull policy of Never".formatted(request.image()),
+                    failed.retryAt());
+        }
         if (!failed.told()) {
             pulls.put(request, new Pull.Failed(failed.message(), failed.failures(), failed.retryAt(), true));
             return new ImagePullResult.Missing(
@@ -168,34 +183,41 @@ public final class ImagePulls {
                             .formatted(request.image(), ImageName.problem(request.image())),
                     clock.instant().plus(FIRST_BACKOFF));
         }
-        Optional<Image> present = cri.imageStatus(request.image());
+        String image = request.image();
+        Optional<Image> named = cri.imageStatus(image);
+        Optional<Image> present = named.filter(there -> mayUse(pod, image, there));
         String policy = policyOf(container);
-        boolean isRefreshed = policy.equals("Always") || (!policy.equals("Never") && isUpgradeImage(request.image()));
-        if (present.isPresent() && !isRefreshed && mayUse(pod, request.image(), present.get())) {
-            return new ImagePullResult.Ready(
-                    "Container image \"%s\" already present on machine".formatted(request.image()));
+        boolean isRefreshed = policy.equals(ALWAYS) || (!policy.equals(NEVER) && isUpgradeImage(image));
+        Optional<String> ready = isRefreshed
+                ? Optional.empty()
+                : present.map(_ -> image)
+                        .or(() -> site.find(pod, image)
+                                .filter(SiteImages.Copy::isSettled)
+                                .map(SiteImages.Copy::reference));
+        if (ready.isPresent()) {
+            return ImagePullResult.Ready.of(
+                    "Container image \"%s\" already present on machine".formatted(image), ready.get());
         }
-        if (present.isEmpty() && (policy.equals("Never") || standIns.isPullPaused(request.image()))) {
-            Optional<String> standIn = standIns.use(
-                    request.image(), policy.equals("Never") ? "the pull policy is Never" : "a recent pull timed out");
+        if (named.isEmpty() && (policy.equals(NEVER) || standIns.isPullPaused(image))) {
+            Optional<ImagePullResult.Ready> standIn =
+                    standIn(image, policy.equals(NEVER) ? "the pull policy is Never" : "a recent pull timed out");
             if (standIn.isPresent()) {
-                return new ImagePullResult.Ready(standIn.get());
+                return standIn.get();
             }
         }
-        if (policy.equals("Never")) {
-            return new ImagePullResult.Missing(
-                    "ErrImageNeverPull",
-                    "Container image \"%s\" is not present with pull policy of Never".formatted(request.image()),
-                    clock.instant().plus(FIRST_BACKOFF));
-        }
         pulls.put(request, new Pull.Running(failures));
-        whenDone.began("Pulling image \"" + request.image() + "\"");
-        Threads.start("pull-" + request.image(), () -> {
+        if (!policy.equals(NEVER)) {
+            whenDone.began("Pulling image \"" + image + "\"");
+        }
+        var attempt = new Attempt(pod, container, request, present, failures);
+        Threads.start("pull-" + image, () -> {
             Pull result = null;
             try {
-                result = pull(pod, request, present, failures);
+                result = attempt.run();
             } finally {
-                pulls.replace(request, result != null ? result : failed(request.image(), "internal error", failures));
+                pulls.replace(
+                        request,
+                        result != null ? result : failed(image, "internal error", failures, PullFailure.OTHER));
                 whenDone.ended();
             }
         });
@@ -208,65 +230,9 @@ public final class ImagePulls {
     }
 
     private boolean mayUse(Pod pod, String name, Image image) {
-        return records.allows(image.getId(), pod.getMetadata().getNamespace(), () -> credentials.of(pod, name));
-    }
-
-    private Pull pull(Pod pod, Request request, Optional<Image> present, int failures) {
-        Instant start = clock.instant();
-        String image = request.image();
-        boolean imported =
-                present.filter(there -> there.getRepoDigestsCount() == 0).isPresent();
-        PullSlots.Slot slot;
-        try {
-            slot = slots.acquire(pod.getMetadata().getNamespace(), () -> pulls.containsKey(request));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return failed(image, "interrupted", failures);
-        }
-        long startNanos = System.nanoTime();
-        try {
-            Instant pullStart = clock.instant();
-            // Use the bundled image even with the pull policy Always, because the registry has K3s's own image under
-            // this name.
-            if (spare.bring(image)) {
-                return new Pull.Done("Image \"%s\" was imported from the images bundled with Kvorum".formatted(image));
-            }
-            Duration timeout = imported ? TIMEOUT_WITH_SPARE : deadline;
-            pullAndRecord(pod, image, present, auth -> slot.run(() -> cri.pullImage(image, auth, timeout)));
-            Instant end = clock.instant();
-            return new Pull.Done("Successfully pulled image \"%s\" in %s (%s including waiting). Image size: %d bytes."
-                    .formatted(
-                            image,
-                            text(Duration.between(pullStart, end)),
-                            text(Duration.between(start, end)),
-                            cri.imageStatus(image).map(Image::getSize).orElse(0L)));
-        } catch (CriException failure) {
-            if (imported) {
-                // An image imported for an air-gapped node must be usable without a registry.
-                return new Pull.Done(
-                        "The registry of image \"%s\" is unavailable; using the image imported on this node"
-                                .formatted(image));
-            }
-            // Import from the archives only as a fallback: a user who removed the image may want the registry's
-            // version.
-            if (present.isEmpty() && spare.bringBack(image)) {
-                return new Pull.Done(
-                        "Image \"%s\" could not be pulled and was imported again from this node's image archives"
-                                .formatted(image));
-            }
-            // A tenant can cause other failures, such as a rejected password, and those must not affect other pods.
-            if (failure.reason().contains("timeout")) {
-                standIns.recordTimeout(image, Duration.ofNanos(System.nanoTime() - startNanos));
-            }
-            String reason = slot.cancellationReason().orElse(failure.reason());
-            Optional<String> standIn =
-                    present.isEmpty() ? standIns.use(image, "the pull failed: " + reason) : Optional.empty();
-            return standIn.<Pull>map(Pull.Done::new).orElseGet(() -> failed(image, reason, failures));
-        } catch (RuntimeException failure) {
-            return failed(image, String.valueOf(failure.getMessage()), failures);
-        } finally {
-            slot.close();
-        }
+        return sources.registry()
+                .records()
+                .allows(image.getId(), pod.getMetadata().getNamespace(), () -> credentials.of(pod, name));
     }
 
     private static String text(Duration time) {
@@ -276,60 +242,164 @@ public final class ImagePulls {
                 : BigDecimal.valueOf(millis, 3).stripTrailingZeros().toPlainString() + "s";
     }
 
-    private void pullAndRecord(Pod pod, String image, Optional<Image> present, Consumer<Optional<AuthConfig>> puller) {
-        List<AuthConfig> ofPod = credentials.of(pod, image);
-        if (ofPod.isEmpty()) {
-            bring(nodeAttempts(image), puller);
-            cri.imageStatus(image).ifPresent(pulled -> records.pulledByNode(pulled.getId()));
-            return;
-        }
-        String namespace = pod.getMetadata().getNamespace();
-        // The same image may be on the node under another name.
-        Set<String> before = cri.listImages().stream().map(Image::getId).collect(Collectors.toSet());
-        if (present.isEmpty()) {
-            records.begin(image, namespace);
-        }
-        try {
-            Stream<AuthConfig> attempts = Stream.concat(ofPod.stream(), ownCredentials.provided(image).stream());
-            AuthConfig used = bring(attempts.map(Optional::of).toList(), puller).orElseThrow();
-            cri.imageStatus(image)
-                    .map(Image::getId)
-                    .ifPresent(id -> records.pulledWith(used, id, namespace, before.contains(id)));
-        } finally {
-            records.end(image, namespace);
-        }
-    }
+    /** One attempt to provide a container's image. It runs on its own thread. */
+    private final class Attempt {
+        private final Pod pod;
+        private final Request request;
+        private final String image;
+        private final String policy;
+        /** The node's image of that name, if the pod may use it. */
+        private final Optional<Image> present;
 
-    /**
-     * Returns the credentials to try for a pod that has none of its own. One attempt has no credentials, so that the runtime uses those of
-     * its own configuration.
-     */
-    private List<Optional<AuthConfig>> nodeAttempts(String image) {
-        List<Optional<AuthConfig>> attempts = new ArrayList<>();
-        ownCredentials.provided(image).forEach(each -> attempts.add(Optional.of(each)));
-        attempts.add(Optional.empty());
-        ownCredentials.of(CredentialScope.ofImage(image).registry()).forEach(each -> attempts.add(Optional.of(each)));
-        return attempts;
-    }
+        private final int failures;
+        private final Instant start = clock.instant();
+        private Optional<SiteImages.Copy> copy = Optional.empty();
 
-    /** Tries the credentials in order, as long as the registry is reachable and rejects them. */
-    private static Optional<AuthConfig> bring(
-            List<Optional<AuthConfig>> attempts, Consumer<Optional<AuthConfig>> puller) {
-        for (Optional<AuthConfig> attempt : attempts.subList(0, attempts.size() - 1)) {
+        Attempt(Pod pod, Container container, Request request, Optional<Image> present, int failures) {
+            this.pod = pod;
+            this.request = request;
+            this.image = request.image();
+            this.policy = policyOf(container);
+            this.present = present;
+            this.failures = failures;
+        }
+
+        Pull run() {
             try {
-                puller.accept(attempt);
-                return attempt;
-            } catch (CriException rejected) {
-                if (rejected.kind() != CriException.Kind.FAILED && rejected.kind() != CriException.Kind.NOT_FOUND) {
-                    throw rejected;
-                }
+                return provide();
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                return failed(image, "interrupted", failures, PullFailure.OTHER);
+            } catch (RuntimeException failure) {
+                return failed(image, String.valueOf(failure.getMessage()), failures, PullFailure.OTHER);
             }
         }
-        puller.accept(attempts.getLast());
-        return attempts.getLast();
+
+        private Pull provide() throws InterruptedException {
+            // Use the bundled image even with the pull policy Always, because the registry has K3s's own image under
+            // this name.
+            if (!policy.equals(NEVER) && spare.bring(image)) {
+                return done("Image \"%s\" was imported from the images bundled with Kvorum");
+            }
+            if (present.isEmpty() && mayCopy()) {
+                copy = site.obtain(pod, image);
+            }
+            if (copy.isPresent()
+                    && (policy.equals(NEVER) || (!isAlways() && copy.get().isSettled()))) {
+                return new Pull.Done(ImagePullResult.Ready.of(
+                        "Container image \"%s\" was copied from another node".formatted(image),
+                        copy.get().reference()));
+            }
+            if (policy.equals(NEVER)) {
+                return new Pull.Failed("", 0, clock.instant().plus(FIRST_BACKOFF), false);
+            }
+            boolean hasSubstitute = mayCopy() && (present.isPresent() || copy.isPresent());
+            if (hasSubstitute && sources.probe().isAway(image, isAlways() && site.isRollout(pod, image))) {
+                Optional<Pull> substitute = substitute("it does not respond");
+                if (substitute.isPresent()) {
+                    return substitute.get();
+                }
+            }
+            return pull();
+        }
+
+        private boolean isImportedHere() {
+            return present.filter(there -> there.getRepoDigestsCount() == 0).isPresent();
+        }
+
+        private boolean isAlways() {
+            return policy.equals(ALWAYS);
+        }
+
+        private boolean mayCopy() {
+            return !isAlways() || !site.requiresRegistry();
+        }
+
+        private Pull pull() throws InterruptedException {
+            String namespace = pod.getMetadata().getNamespace();
+            BooleanSupplier isNeeded = () -> pulls.containsKey(request);
+            PullSlots.Slot slot = slots.acquire(namespace, isNeeded);
+            long startNanos = System.nanoTime();
+            Instant pullStart = clock.instant();
+            try (slot) {
+                List<AuthConfig> ofPod = credentials.of(pod, image);
+                Duration timeout = isImportedHere() ? TIMEOUT_WITH_SPARE : deadline;
+                site.inTurn(
+                        ImagePlan.Key.of(pod, image),
+                        () -> isNeeded.getAsBoolean()
+                                && slot.cancellationReason().isEmpty(),
+                        () -> slot.run(() -> sources.registry().pull(ofPod, namespace, image, timeout)));
+            } catch (CriException failure) {
+                // A tenant can cause other failures, such as a rejected password, and those must not affect other pods.
+                if (failure.reason().contains("timeout")) {
+                    standIns.recordTimeout(image, Duration.ofNanos(System.nanoTime() - startNanos));
+                }
+                return afterFailure(slot.cancellationReason().orElse(failure.reason()), PullFailure.of(failure));
+            }
+            Instant end = clock.instant();
+            return new Pull.Done(ImagePullResult.Ready.of(
+                    "Successfully pulled image \"%s\" in %s (%s including waiting). Image size: %d bytes."
+                            .formatted(
+                                    image,
+                                    text(Duration.between(pullStart, end)),
+                                    text(Duration.between(start, end)),
+                                    cri.imageStatus(image).map(Image::getSize).orElse(0L)),
+                    image));
+        }
+
+        private Pull afterFailure(String reason, PullFailure kind) throws InterruptedException {
+            // No registry knows an imported image, so its refusal means nothing.
+            if (isImportedHere()) {
+                return done("The registry of image \"%s\" is unavailable; using the image imported on this node");
+            }
+            // Import from the archives only as a fallback: a user who removed the image may want the registry's
+            // version.
+            if (cri.imageStatus(image).isEmpty() && spare.bringBack(image)) {
+                return done("Image \"%s\" could not be pulled and was imported again from this node's image archives");
+            }
+            boolean isOfImport = copy.filter(SiteImages.Copy::isImported).isPresent();
+            Optional<Pull> substitute =
+                    mayCopy() && (kind != PullFailure.OTHER || isOfImport) ? substitute(reason) : Optional.empty();
+            return substitute
+                    .or(() -> cri.imageStatus(image).isPresent()
+                            ? Optional.empty()
+                            : standIn(image, "the pull failed: " + reason).map(Pull.Done::new))
+                    .orElseGet(() -> failed(image, reason, failures, kind));
+        }
+
+        /** Prefers the version that the workload last ran to the one that this node last pulled. */
+        private Optional<Pull> substitute(String reason) throws InterruptedException {
+            Optional<SiteImages.Copy> best = copy.isPresent() || isImportedHere() ? copy : site.obtain(pod, image);
+            if (best.isEmpty() && present.isEmpty()) {
+                return Optional.empty();
+            }
+            String reference = best.map(SiteImages.Copy::reference).orElse(image);
+            boolean isImported = best.map(SiteImages.Copy::isImported).orElseGet(this::isImportedHere);
+            String how = isImported
+                    ? "The registry of image \"%s\" is unavailable; using the image imported on %s node"
+                            .formatted(image, best.isPresent() ? "another" : "this")
+                    : "The registry of image \"%s\" is unreachable; using %s, which the site already has. Cause: %s"
+                            .formatted(
+                                    image,
+                                    best.isPresent()
+                                            ? reference
+                                            : present.orElseThrow().getRepoDigests(0),
+                                    reason);
+            return Optional.of(new Pull.Done(new ImagePullResult.Ready(how, reference, !isImported)));
+        }
+
+        private Pull done(String format) {
+            return new Pull.Done(ImagePullResult.Ready.of(format.replace("%s", image), image));
+        }
     }
 
-    private Pull failed(String image, String why, int failures) {
+    private Optional<ImagePullResult.Ready> standIn(String image, String reason) {
+        return standIns.use(image, reason).map(how -> ImagePullResult.Ready.of(how, standIns.reference(image)));
+    }
+
+    /** The back-off spares a registry, so it does not grow while no request reaches one. */
+    private Pull failed(String image, String why, int earlier, PullFailure kind) {
+        int failures = kind == PullFailure.UNREACHABLE ? 0 : earlier;
         Duration backoff = FIRST_BACKOFF.multipliedBy(1L << Math.min(failures, 10));
         Duration bounded = backoff.compareTo(LONGEST_BACKOFF) > 0 ? LONGEST_BACKOFF : backoff;
         return new Pull.Failed(
@@ -347,7 +417,7 @@ public final class ImagePulls {
             return container.getImagePullPolicy();
         }
         String name = container.getImage().substring(container.getImage().lastIndexOf('/') + 1);
-        return name.endsWith(":latest") || (!name.contains(":") && !name.contains("@")) ? "Always" : "IfNotPresent";
+        return name.endsWith(":latest") || (!name.contains(":") && !name.contains("@")) ? ALWAYS : "IfNotPresent";
     }
 
     public void forget(String podUid) {

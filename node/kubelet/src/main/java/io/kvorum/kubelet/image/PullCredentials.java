@@ -3,6 +3,7 @@ package io.kvorum.kubelet.image;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.kvorum.client.image.ImagePlan;
 import io.kvorum.cri.runtime.AuthConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -37,10 +39,18 @@ final class PullCredentials {
     List<AuthConfig> of(Pod pod, String image) {
         List<LocalObjectReference> names =
                 Optional.ofNullable(pod.getSpec().getImagePullSecrets()).orElse(List.of());
+        return in(
+                names.stream()
+                        .flatMap(name -> secrets.find(pod.getMetadata().getNamespace(), name.getName()).stream())
+                        .flatMap(secret -> ImagePlan.Pull.configurationIn(secret).stream()),
+                image);
+    }
+
+    /** @param configurations Docker configurations in Base64 */
+    static List<AuthConfig> in(Stream<String> configurations, String image) {
         CredentialScope wanted = CredentialScope.ofImage(image);
-        return names.stream()
-                .flatMap(name -> secrets.find(pod.getMetadata().getNamespace(), name.getName()).stream())
-                .flatMap(secret -> in(secret).stream())
+        return configurations
+                .flatMap(configuration -> entries(configuration).stream())
                 .filter(entry -> entry.scope().covers(wanted))
                 .sorted(Comparator.comparing(Entry::scope, CredentialScope.CLOSEST_FIRST))
                 .map(Entry::credentials)
@@ -48,13 +58,8 @@ final class PullCredentials {
                 .toList();
     }
 
-    private static List<Entry> in(Secret secret) {
-        Map<String, String> data = Optional.ofNullable(secret.getData()).orElse(Map.of());
-        String encoded = data.getOrDefault(".dockerconfigjson", data.get(".dockercfg"));
+    private static List<Entry> entries(String encoded) {
         List<Entry> entries = new ArrayList<>();
-        if (encoded == null) {
-            return entries;
-        }
         try {
             JsonNode root = JSON.readTree(Base64.getDecoder().decode(encoded));
             JsonNode registries = root.has("auths") ? root.get("auths") : root;

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * <p>A record is a file named after the image ID, with one line per namespace and per hash of credentials that pulled the image. Pods of
  * those namespaces need neither the API server nor the registry to restart.
  */
-final class PullRecords {
+public final class PullRecords {
     private static final String PENDING = "pending-";
     private static final int MAX_LINES = 1000;
 
@@ -35,7 +35,7 @@ final class PullRecords {
     private boolean isRecovered;
 
     /** @param imageIds finds the ID of an image on this node by its name or ID */
-    PullRecords(Path directory, Function<String, Optional<String>> imageIds) {
+    public PullRecords(Path directory, Function<String, Optional<String>> imageIds) {
         this.directory = directory;
         this.imageIds = imageIds;
     }
@@ -43,15 +43,37 @@ final class PullRecords {
     /**
      * Returns true if a pod of this namespace may use the image.
      *
-     * @param credentials the pod's credentials; read only if the namespace has not pulled the image
+     * @param credentials the pod's credentials; read only if the namespace has not pulled the image. If they have pulled it, the
+     *     namespace is recorded, so that other nodes can copy the image for it.
      */
     boolean allows(String imageId, String namespace, Supplier<List<AuthConfig>> credentials) {
+        if (allows(imageId, namespace)) {
+            return true;
+        }
+        List<String> lines = grants(imageId).orElse(List.of());
+        boolean hasPulled =
+                credentials.get().stream().map(PullRecords::credentialLine).anyMatch(lines::contains);
+        if (hasPulled) {
+            copiedFor(imageId, namespace, true);
+        }
+        return hasPulled;
+    }
+
+    public boolean allows(String imageId, String namespace) {
         return grants(imageId)
-                .map(lines -> lines.contains(namespaceLine(namespace))
-                        || credentials.get().stream()
-                                .map(PullRecords::credentialLine)
-                                .anyMatch(lines::contains))
+                .map(lines -> lines.contains(namespaceLine(namespace)))
                 .orElse(true);
+    }
+
+    public boolean isPrivate(String imageId) {
+        return grants(imageId).isPresent();
+    }
+
+    /** Like {@link #pulledWith}, for a private image that another node has given to this namespace. */
+    public synchronized void copiedFor(String imageId, String namespace, boolean wasPresent) {
+        if (!wasPresent || Files.exists(record(imageId))) {
+            grant(imageId, List.of(namespaceLine(namespace)));
+        }
     }
 
     private synchronized Optional<List<String>> grants(String imageId) {
@@ -75,13 +97,13 @@ final class PullRecords {
      * Records a pending pull. Call it before a new image is pulled with credentials, so that a crash does not leave the image without a
      * record.
      */
-    synchronized void begin(String image, String namespace) {
+    public synchronized void begin(String image, String namespace) {
         recover();
         write(pending(image, namespace), List.of(image, namespace));
         running.add(new Pull(image, namespace));
     }
 
-    synchronized void end(String image, String namespace) {
+    public synchronized void end(String image, String namespace) {
         running.remove(new Pull(image, namespace));
         delete(pending(image, namespace));
     }

@@ -57,14 +57,13 @@ public final class RuntimeImageVolumes implements ImageVolumes {
         String image = Optional.ofNullable(volume.getImage().getReference())
                 .filter(reference -> !reference.isEmpty())
                 .orElseThrow(() -> new SetupFailed(REASON, "the volume specifies no image; set image.reference"));
-        bring(
+        String name = bring(
                 pod,
                 new ContainerBuilder()
                         .withName("volume " + volume.getName()) // cannot collide with a container name
                         .withImage(image)
                         .withImagePullPolicy(volume.getImage().getPullPolicy())
                         .build());
-        String name = pulls.reference(image);
         String snapshotter = snapshotter();
         ImageStatusResponse status = cri.imageStatus(name, true)
                 .filter(found -> !layers(found).isEmpty())
@@ -83,7 +82,7 @@ public final class RuntimeImageVolumes implements ImageVolumes {
         }
     }
 
-    private void bring(Pod pod, Container asked) {
+    private String bring(Pod pod, Container asked) {
         long until = System.nanoTime() + timeout.toNanos();
         var ended = new PullEnd();
         ImagePullResult answer = pulls.require(pod, asked, ended);
@@ -91,12 +90,12 @@ public final class RuntimeImageVolumes implements ImageVolumes {
             ended.await();
             answer = pulls.require(pod, asked, ended);
         }
-        switch (answer) {
-            case ImagePullResult.Ready _ -> {}
+        return switch (answer) {
+            case ImagePullResult.Ready ready -> ready.reference();
             case ImagePullResult.Underway _ ->
                 throw new SetupFailed(REASON, "image \"%s\" is still being pulled".formatted(asked.getImage()));
             case ImagePullResult.Missing missing -> throw new SetupFailed(REASON, missing.message());
-        }
+        };
     }
 
     private static final class PullEnd implements ImagePulls.PullListener {

@@ -1,8 +1,8 @@
 package io.kvorum.kubelet.image;
 
-import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodSpec;
+import io.kvorum.client.image.ImageVersion;
+import io.kvorum.client.image.NodeImages;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.runtime.Image;
 import io.kvorum.kubelet.linux.HostInfo;
@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@link StoredImages} backed by the container runtime. Thread-safe. */
@@ -21,14 +21,22 @@ public final class RuntimeImages implements StoredImages {
     private final Path directory;
     private final Supplier<Set<String>> kept;
     private final Supplier<List<Pod>> pods;
+    private final Supplier<Set<String>> copies;
     private final HostInfo machine = new HostInfo();
 
     /**
      * @param directory the runtime's image directory
      * @param kept the names of images that are never removed
      * @param pods this node's pods
+     * @param copies the references of the images that stay while there is room
      */
-    public RuntimeImages(CriClient cri, Path directory, Supplier<Set<String>> kept, Supplier<List<Pod>> pods) {
+    public RuntimeImages(
+            CriClient cri,
+            Path directory,
+            Supplier<Set<String>> kept,
+            Supplier<List<Pod>> pods,
+            Supplier<Set<String>> copies) {
+        this.copies = copies;
         this.cri = cri;
         this.directory = directory;
         this.kept = kept;
@@ -43,8 +51,12 @@ public final class RuntimeImages implements StoredImages {
                         Stream.concat(image.getRepoTagsList().stream(), image.getRepoDigestsList().stream())
                                 .toList(),
                         // An imported image has no repository digest.
-                        !image.getPinned() && image.getRepoDigestsCount() > 0))
+                        !image.getPinned() && (image.getRepoDigestsCount() > 0 || isCopy(image))))
                 .toList();
+    }
+
+    private static boolean isCopy(Image image) {
+        return image.getRepoTagsCount() > 0 && image.getRepoTagsList().stream().allMatch(ImageVersion::namesCopy);
     }
 
     @Override
@@ -54,7 +66,9 @@ public final class RuntimeImages implements StoredImages {
             used.add(container.getImageRef());
             used.add(container.getImageId());
         });
-        Stream<String> wanted = pods.get().stream().filter(pod -> !isOver(pod)).flatMap(pod -> namedBy(pod.getSpec()));
+        Stream<String> wanted = pods.get().stream()
+                .filter(pod -> !isOver(pod))
+                .flatMap(pod -> NodeImages.imagesOf(pod.getSpec()).stream());
         Stream.concat(kept.get().stream(), wanted)
                 .filter(ImageName::isValid)
                 .distinct()
@@ -62,14 +76,12 @@ public final class RuntimeImages implements StoredImages {
         return used;
     }
 
-    private static Stream<String> namedBy(PodSpec pod) {
-        return Stream.concat(
-                Stream.of(pod.getInitContainers(), pod.getContainers())
-                        .flatMap(List::stream)
-                        .map(Container::getImage),
-                pod.getVolumes().stream()
-                        .flatMap(volume -> Optional.ofNullable(volume.getImage()).stream())
-                        .flatMap(image -> Optional.ofNullable(image.getReference()).stream()));
+    @Override
+    public Set<String> copies() {
+        return copies.get().stream()
+                .flatMap(name -> cri.imageStatus(name).stream())
+                .map(Image::getId)
+                .collect(Collectors.toSet());
     }
 
     private static boolean isOver(Pod pod) {

@@ -8,7 +8,7 @@ public interface StoredImages {
     /**
      * One image.
      *
-     * @param isReplaceable true if it is known to be available from a registry
+     * @param isReplaceable true if it is known to be available from a registry or another node
      */
     record StoredImage(String id, List<String> names, boolean isReplaceable) {}
 
@@ -16,6 +16,9 @@ public interface StoredImages {
 
     /** The IDs of images that containers use, that this node's pods reference, or that are never removed. */
     Set<String> used();
+
+    /** The IDs of images that this node keeps so that it can take pods over. */
+    Set<String> copies();
 
     void remove(String id);
 

@@ -72,34 +72,37 @@ final class MirrorEndpoint implements Endpoint {
         }
     }
 
-    private static boolean isNode(List<X509Certificate> chain) {
+    static boolean isNode(List<X509Certificate> chain) {
         return !chain.isEmpty()
                 && SubjectName.of(chain.getFirst()).organizations().contains(NODES);
     }
 
     private boolean give(Exchange exchange, ImageRequest request) throws IOException {
         Optional<ImageContent.Found> found = content.find(request);
-        if (found.isEmpty()) {
-            return false;
+        if (found.isPresent()) {
+            give(exchange, found.get());
         }
-        try (InputStream in = Files.newInputStream(found.get().file())) {
-            long size = Files.size(found.get().file());
+        return found.isPresent();
+    }
+
+    static void give(Exchange exchange, ImageContent.Found blob) throws IOException {
+        try (InputStream in = Files.newInputStream(blob.file())) {
+            long size = Files.size(blob.file());
             Matcher range =
                     RANGE.matcher(exchange.requestHeaders().first("Range").orElse(""));
             boolean isPart = range.matches() && Long.parseLong(range.group(1)) < size;
             long first = isPart ? Long.parseLong(range.group(1)) : 0;
             long last =
                     isPart && !range.group(2).isEmpty() ? Math.min(Long.parseLong(range.group(2)), size - 1) : size - 1;
-            exchange.responseHeaders().set("Content-Type", found.get().mediaType());
+            exchange.responseHeaders().set("Content-Type", blob.mediaType());
             exchange.responseHeaders().set("Content-Length", Long.toString(last - first + 1));
-            exchange.responseHeaders().set(DIGEST, found.get().digest());
+            exchange.responseHeaders().set(DIGEST, blob.digest());
             if (isPart) {
                 exchange.responseHeaders().set("Content-Range", "bytes %d-%d/%d".formatted(first, last, size));
             }
             in.skipNBytes(first);
             send(exchange, isPart ? 206 : 200, in, last - first + 1);
         }
-        return true;
     }
 
     private boolean passOn(Exchange exchange) throws IOException {

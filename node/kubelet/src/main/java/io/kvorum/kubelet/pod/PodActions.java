@@ -168,11 +168,15 @@ final class PodActions {
         }
     }
 
-    /** Creates and starts a container whose image is on the node, and returns its ID. */
+    /** Creates and starts a container whose image is on the node as {@code reference}, and returns its ID. */
     String startContainer(
-            Pod pod, Container container, int attempt, ObservedSandbox sandbox, Optional<String> processesOf) {
+            Pod pod,
+            Container container,
+            String reference,
+            int attempt,
+            ObservedSandbox sandbox,
+            Optional<String> processesOf) {
         ContainerSpec spec = new ContainerSpec(pod, container);
-        String reference = environment.images().reference(container.getImage());
         Optional<Image> image = environment.cri().imageStatus(reference);
         image.ifPresent(spec::checkUser);
         List<String> addresses = addressesOf(pod, sandbox);

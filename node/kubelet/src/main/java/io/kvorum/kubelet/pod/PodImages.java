@@ -38,24 +38,27 @@ final class PodImages {
     void followChanges(Pod pod) {
         for (Container container : PodPhase.containersAndInits(pod)) {
             String before = images.put(container.getName(), container.getImage());
-            if (before != null && !before.equals(container.getImage())) {
+            if (before == null) {
+                environment.images().prepare(container);
+            } else if (!before.equals(container.getImage())) {
                 note.send(container.getName(), ContainerRecord::withoutBackoff);
             }
         }
     }
 
-    /** Returns true if the container's image is ready to use. Starts a pull if the image is missing. */
-    boolean isReady(Pod pod, Container container) {
+    /** Returns the runtime's name of the container's image, if that is ready to use. Starts a pull if the image is missing. */
+    Optional<String> require(Pod pod, Container container) {
         String name = container.getName();
         return switch (environment.images().require(pod, container, listener(pod, name))) {
             case ImagePullResult.Ready ready -> {
-                environment.events().normal(pod, Optional.of(name), "Pulled", ready.how());
-                yield true;
+                String reason = ready.isSubstitute() ? "RegistryUnreachable" : "Pulled";
+                recordEvent(pod, name, new ImagePullResult.Told(ready.isSubstitute(), reason, ready.how()));
+                yield Optional.of(ready.reference());
             }
             case ImagePullResult.Underway _ -> {
                 Instant until = environment.clock().instant().plus(Duration.ofMinutes(30));
                 note.send(name, old -> old.notBefore(until));
-                yield false;
+                yield Optional.empty();
             }
             case ImagePullResult.Missing missing -> {
                 missing.told(container.getImage()).forEach(told -> recordEvent(pod, name, told));
@@ -63,7 +66,7 @@ final class PodImages {
                         name,
                         old -> old.waitingFor(
                                 new ContainerRecord.Waiting(missing.reason(), missing.message()), missing.retryAt()));
-                yield false;
+                yield Optional.empty();
             }
         };
     }

@@ -480,13 +480,15 @@ final class PodWorker {
         Pod pod = situation.pod();
         Container container = PodContainers.named(pod, start.name());
         Optional<ObservedSandbox> sandbox = situation.observed().currentSandbox();
-        if (sandbox.isEmpty() || !images.isReady(pod, container)) {
+        Optional<String> image = sandbox.flatMap(_ -> images.require(pod, container));
+        if (image.isEmpty()) {
             return;
         }
         try {
             Optional<String> processesOf = EphemeralContainers.targetId(pod, start.name(), situation.observed());
             resizeActions.settle(resize.actuated(pod, situation.observed()));
-            String id = actions.startContainer(pod, container, start.attempt(), sandbox.get(), processesOf);
+            String id = actions.startContainer(
+                    pod, container, image.get(), start.attempt(), sandbox.orElseThrow(), processesOf);
             updateRecord(start.name(), old -> old.launched(id, start.nextBackoff(), false, false));
             resize.given(id, container);
             refreshed = situation.now(); // The start has refreshed the volumes.

@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The contents of {@code registries.yaml}. Immutable.
@@ -71,6 +72,18 @@ public record Registries(
         SortedSet<String> names = new TreeSet<>(mirrors.keySet());
         names.addAll(access.keySet());
         return names;
+    }
+
+    /** Returns the key under {@code mirrors} that applies to a registry: its own, otherwise the wildcard. */
+    Optional<String> mirrorKey(String registry) {
+        return Stream.of(registry, ALL_OTHERS)
+                .filter(key -> mirrors.containsKey(key))
+                .findFirst();
+    }
+
+    /** The endpoints to try before a registry. */
+    List<URI> endpointsOf(String registry) {
+        return mirrorKey(registry).map(key -> mirrors.get(key)).orElse(List.of());
     }
 
     /** The settings for this host, otherwise the wildcard's. */

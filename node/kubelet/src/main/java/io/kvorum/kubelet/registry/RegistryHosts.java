@@ -66,19 +66,34 @@ public final class RegistryHosts {
         return new RegistryHosts(registries, Optional.of(mirror), areMirrorsAlone);
     }
 
-    /** A copy that disables the default endpoint of every registry listed under {@code mirrors}, even one without endpoints. */
+    /** A copy that disables the default endpoint of every registry that an entry under {@code mirrors} covers, even without endpoints. */
     public RegistryHosts withMirrorsAlone() {
         return new RegistryHosts(registries, ownMirror, true);
     }
 
     /** Returns true if nodes share this registry's images: as in K3s, if it is listed under {@code mirrors}, even without endpoints. */
     public boolean isShared(String registry) {
-        return registries.mirrors().containsKey(registry)
-                || registries.mirrors().containsKey(Registries.ALL_OTHERS);
+        return registries.mirrorKey(registry).isPresent();
     }
 
     public Registries registries() {
         return registries;
+    }
+
+    /** Returns the endpoints that containerd tries for a registry; empty if the administrator's own files decide that. */
+    public List<URI> endpointsOf(String registry, Path directory) {
+        boolean hasOwnFile = Stream.of(registry, registry.replace(':', '_') + "_", DEFAULT)
+                .map(directory::resolve)
+                .filter(Files::isDirectory)
+                .anyMatch(
+                        each -> !FileDamage.text(each.resolve(FILE)).orElse("").startsWith(FIRST_LINE));
+        List<URI> endpoints = new ArrayList<>(registries
+                .mirrors()
+                .getOrDefault(registry, registries.mirrors().getOrDefault(Registries.ALL_OTHERS, List.of())));
+        if (!areMirrorsAlone || !isShared(registry)) {
+            endpoints.add(URI.create(scheme(registry) + serverOf(registry)));
+        }
+        return hasOwnFile ? List.of() : endpoints;
     }
 
     public boolean sharesAny() {
@@ -155,9 +170,11 @@ public final class RegistryHosts {
         return files;
     }
 
+    /** containerd ignores the default directory for a registry with a directory, so each file repeats the wildcards that apply. */
     private String hosts(String name) {
         StringBuilder toml = new StringBuilder(FIRST_LINE);
-        if (areMirrorsAlone && registries.mirrors().containsKey(name)) {
+        Optional<String> mirrorKey = registries.mirrorKey(name);
+        if (areMirrorsAlone && mirrorKey.isPresent()) {
             toml.append(NO_SERVER);
         } else {
             if (!name.equals(Registries.ALL_OTHERS)) {
@@ -167,7 +184,7 @@ public final class RegistryHosts {
             }
             toml.append(entrance(name));
         }
-        List<URI> mirrors = registries.mirrors().getOrDefault(name, List.of());
+        List<URI> mirrors = registries.endpointsOf(name);
         Optional<OwnMirror> own = ownMirror.filter(each -> isShared(name));
         own.ifPresent(mirror -> toml.append("\n[host.")
                 .append(quoted(mirror.url()))
@@ -183,8 +200,10 @@ public final class RegistryHosts {
             toml.append("\n[host]\n");
         }
         for (URI mirror : mirrors) {
-            URI url =
-                    registries.rewrites().containsKey(name) ? RewriteRedirector.url(registries, name, mirror) : mirror;
+            URI url = mirrorKey
+                    .filter(key -> registries.rewrites().containsKey(key))
+                    .map(key -> RewriteRedirector.url(registries, key, mirror))
+                    .orElse(mirror);
             toml.append("\n[host.").append(quoted(url)).append("]\n");
             toml.append("  capabilities = [\"pull\", \"resolve\"]\n");
             if (url.getPath() != null && url.getPath().length() > 1) {
@@ -255,9 +274,7 @@ public final class RegistryHosts {
 
     /** The credentials of each endpoint of the registry. Each is sent only to its own endpoint. */
     public List<AuthConfig> credentialsFor(String registry) {
-        List<URI> mirrors = registries
-                .mirrors()
-                .getOrDefault(registry, registries.mirrors().getOrDefault(Registries.ALL_OTHERS, List.of()));
+        List<URI> mirrors = registries.endpointsOf(registry);
         List<AuthConfig> found = new ArrayList<>();
         mirrors.forEach(mirror ->
                 credentials(mirror.getAuthority(), mirror.getScheme() + "://").ifPresent(found::add));

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.PodListBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
+import io.kvorum.client.image.ImagePlan;
 import io.kvorum.client.volume.LocalPathConfig;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
@@ -26,6 +27,7 @@ import io.kvorum.kubelet.desired.PodSource;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.HostInfo;
 import io.kvorum.kubelet.meter.KubeletMeters;
+import io.kvorum.kubelet.mirror.ImageCopies;
 import io.kvorum.kubelet.probe.ProbeResults;
 import io.kvorum.kubelet.server.metrics.ComponentMetrics;
 import io.kvorum.kubelet.server.metrics.ContainerMetrics;
@@ -75,6 +77,7 @@ public final class KubeletEndpoint implements Endpoint {
     private final LocalVolumesEndpoint localVolumes;
     private final KubeletAuth callers;
     private final HealthEndpoint health;
+    private final ImageCopies images;
     private final InstantSource clock;
     private volatile Endpoint backups = exchange -> text(exchange, 404, "404 page not found");
 
@@ -96,7 +99,8 @@ public final class KubeletEndpoint implements Endpoint {
             CgroupDriver cgroupDriver,
             KubeletMeters meters,
             HealthEndpoint health,
-            ReplacedDataUpkeep keptData) {}
+            ReplacedDataUpkeep keptData,
+            ImageCopies images) {}
 
     /** @param client authenticates as the node; used to review callers */
     public KubeletEndpoint(
@@ -122,6 +126,7 @@ public final class KubeletEndpoint implements Endpoint {
                 config.isDrill());
         this.pods = facts.pods();
         this.health = facts.health();
+        this.images = facts.images();
         this.client = client;
         this.callers = new KubeletAuth(new ApiReviews(client, config.identity().name()), clock);
         this.clock = clock;
@@ -129,6 +134,10 @@ public final class KubeletEndpoint implements Endpoint {
 
     @Override
     public void handle(Exchange exchange) throws IOException {
+        if (exchange.path().startsWith(ImageCopies.PEER_PATH)) {
+            images.serveNode(exchange);
+            return;
+        }
         switch (callers.judge(exchange)) {
             case WELCOME -> serve(exchange);
             case UNKNOWN -> text(exchange, 401, "Unauthorized");
@@ -177,6 +186,7 @@ public final class KubeletEndpoint implements Endpoint {
                             "application/json",
                             bytes(Configz.of(config, cgroupDriver).toString()));
                 case "metrics" -> metrics(exchange, path);
+                case ImagePlan.ENDPOINT -> images.receivePlan(exchange);
                 case "backup" -> backups.handle(exchange);
                 case "localVolumes", "keptVolumes" -> localVolumes.serveDirectory(exchange, path.getLast());
                 case KeptItem.ENDPOINT -> localVolumes.serveKeptData(exchange);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ImageArchivesTest {
     private static final String IMAGE = "rancher/klipper-helm:v1";
-    private static final String STAND_IN = "stand-in.invalid/nginx:bundled";
+    private static final String STAND_IN = "stand-in.invalid/traefik:bundled";
 
     @TempDir
     private Path place;
@@ -81,17 +81,29 @@ class ImageArchivesTest {
     void aStandInTakesNeitherTheNamesNorTheFilesOfTheAdministrator() throws IOException {
         ImageArchives archives = withOnDemand(IMAGE);
         Files.writeString(ctr(), "cat >>" + place.resolve("input"), StandardOpenOption.APPEND);
-        bundle("nginx.tar", "nginx:alpine", "nginx:latest");
-        provide("nginx.tar", "manifest.json", "[{\"RepoTags\": [\"nginx:alpine\"]}]");
+        bundle("on-demand/traefik.tar", "traefik:3.7.9", "traefik:3.7.1");
+        provide("traefik.tar", "manifest.json", "[{\"RepoTags\": [\"traefik:3.7.1\"]}]");
 
-        assertThat(archives.importNew()).isEqualTo(2);
+        assertThat(archives.importNew()).isEqualTo(1);
+        assertThat(archives.bringBack(STAND_IN)).isTrue();
 
-        assertThat(place.resolve("input")).content().contains(STAND_IN).doesNotContain("nginx:alpine", "nginx:latest");
-        assertThat(NodePaths.under(place).images().resolve("nginx.tar"))
+        assertThat(place.resolve("input")).content().contains(STAND_IN).doesNotContain("traefik:3.7");
+        assertThat(NodePaths.under(place).images().resolve("traefik.tar"))
                 .content()
                 .contains("RepoTags");
-        assertThat(archives.standInFor("nginx")).contains(STAND_IN);
-        assertThat(archives.standInFor("nginx:alpine")).isEmpty();
+        assertThat(archives.standInFor("traefik:3.7.9")).contains(STAND_IN);
+        assertThat(archives.standInFor("traefik:3.7.1")).isEmpty();
+    }
+
+    @Test
+    void noApplicationImageHasAStandIn() throws IOException {
+        ImageArchives archives = withOnDemand(IMAGE);
+        bundle("nginx.tar", "nginx:latest");
+        bundle("busybox.tar", "busybox:latest");
+
+        assertThat(archives.importNew()).isZero();
+        assertThat(archives.standInFor("nginx")).isEmpty();
+        assertThat(archives.standInFor("busybox")).isEmpty();
     }
 
     @Test

@@ -20,6 +20,7 @@ class ImageGarbageCollectorTest {
     private static final class Disk implements StoredImages {
         final List<StoredImage> images = new ArrayList<>();
         final Set<String> used = new HashSet<>();
+        final Set<String> copies = new HashSet<>();
         double otherPercent;
 
         void hold(String... ids) {
@@ -36,6 +37,11 @@ class ImageGarbageCollectorTest {
         @Override
         public Set<String> used() {
             return Set.copyOf(used);
+        }
+
+        @Override
+        public Set<String> copies() {
+            return Set.copyOf(copies);
         }
 
         @Override
@@ -113,6 +119,21 @@ class ImageGarbageCollectorTest {
         now = now.plusSeconds(1);
         cleaner.removeAllUnused();
         assertThat(disk.ids()).isEmpty();
+    }
+
+    @Test
+    void copiesAreSparedUntilTheDiskIsTight() {
+        disk.hold("copy", "other copy", "unused", "used");
+        disk.used.add("used");
+        disk.copies.addAll(Set.of("copy", "other copy", "used"));
+        disk.otherPercent = 90;
+        cleaner.step();
+        assertThat(disk.ids()).containsExactly("copy", "other copy", "used");
+
+        cleaner.makeRoom(() -> disk.ids().size() > 2);
+        assertThat(disk.ids()).containsExactly("other copy", "used");
+        cleaner.removeAllUnused();
+        assertThat(disk.ids()).containsExactly("used");
     }
 
     private void pass(Duration time) {

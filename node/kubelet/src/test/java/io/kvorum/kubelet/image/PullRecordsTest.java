@@ -26,7 +26,8 @@ class PullRecordsTest {
         records().pulledWith(SECRET, ID, "a", false);
 
         assertThat(records().allows(ID, "a", List::of)).isTrue();
-        assertThat(records().allows(ID, "b", () -> List.of(SECRET))).isTrue();
+        assertThat(records().allows(ID, "c", () -> List.of(SECRET))).isTrue();
+        assertThat(records().allows(ID, "c")).isTrue();
         assertThat(records().allows(ID, "b", List::of)).isFalse();
         assertThat(records()
                         .allows(

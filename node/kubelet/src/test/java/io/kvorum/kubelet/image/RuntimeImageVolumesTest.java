@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,9 +19,12 @@ class RuntimeImageVolumesTest {
     void aFailureToReleaseAnImageIsReported(@TempDir Path directory) {
         try (var cri = new CriClient(directory.resolve("none"))) {
             var pulls = new ImagePulls(
-                    cri,
-                    _ -> false,
-                    new ImagePulls.Access(new FakeClusterObjects(), _ -> List.of(), directory),
+                    new ImagePulls.Sources(
+                            new RegistryPulls(cri, _ -> List.of(), new PullRecords(directory, _ -> Optional.empty())),
+                            new RegistryProbe(_ -> List.of()),
+                            _ -> false,
+                            SiteImages.NONE),
+                    new FakeClusterObjects(),
                     new ImagePulls.Limits(Duration.ofSeconds(1), 2),
                     InstantSource.system());
             var images = new RuntimeImageVolumes(cri, pulls, (_, _, _) -> {}, new FakeMounts(), Duration.ZERO);

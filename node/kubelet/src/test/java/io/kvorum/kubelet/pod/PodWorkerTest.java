@@ -27,6 +27,10 @@ import io.kvorum.kubelet.csi.CsiDrivers;
 import io.kvorum.kubelet.csi.CsiMounter;
 import io.kvorum.kubelet.devices.DeviceManager;
 import io.kvorum.kubelet.image.ImagePulls;
+import io.kvorum.kubelet.image.PullRecords;
+import io.kvorum.kubelet.image.RegistryProbe;
+import io.kvorum.kubelet.image.RegistryPulls;
+import io.kvorum.kubelet.image.SiteImages;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import io.kvorum.kubelet.linux.SecurityModules;
 import io.kvorum.kubelet.meter.KubeletMeters;
@@ -95,13 +99,17 @@ class PodWorkerTest {
         var mounts = new FakeMounts();
         var csi = new CsiMounter(paths, objects, new CsiDrivers(), mounts, Duration.ofMillis(1));
         var sources = new PodVolumes.Sources(csi, new FakeImageVolumes(mounts), new VolumeMeters());
-        var access = new ImagePulls.Access(objects, _ -> List.of(), directory.resolve("pulls"));
+        var images = new ImagePulls.Sources(
+                new RegistryPulls(
+                        cri, _ -> List.of(), new PullRecords(directory.resolve("pulls"), _ -> Optional.empty())),
+                new RegistryProbe(_ -> List.of()),
+                new NoArchives(),
+                SiteImages.NONE);
         var context = new PodWorkerContext(
                 config,
                 cri,
                 objects,
-                new ImagePulls(
-                        cri, new NoArchives(), access, new ImagePulls.Limits(Duration.ofSeconds(1), 2), this::now),
+                new ImagePulls(images, objects, new ImagePulls.Limits(Duration.ofSeconds(1), 2), this::now),
                 new PodVolumes(paths, objects, sources, mounts, this::now),
                 new DeviceManager(directory.resolve("devices"), List::of),
                 new DraManager(paths, objects, new DraDrivers(), List.of()),

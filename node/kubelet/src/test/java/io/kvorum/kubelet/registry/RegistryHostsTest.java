@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,7 +100,58 @@ class RegistryHostsTest {
                   capabilities = ["pull", "resolve"]
                 """);
         assertThat(strict.files().get("_default")).contains("capabilities = [\"push\"]");
-        assertThat(strict.files().get("alone.local")).contains("server = \"https://alone.local\"");
+        assertThat(strict.files().get("alone.local")).doesNotContain("alone.local");
+    }
+
+    @Test
+    void aRegistryThatNoMirrorEntryCoversKeepsItsDefaultEndpoint() throws IOException {
+        write("""
+                mirrors:
+                  docker.io: {endpoint: ["https://mirror.local"]}
+                configs:
+                  alone.local: {tls: {insecure_skip_verify: true}}
+                """);
+
+        assertThat(RegistryHosts.of(file).withMirrorsAlone().files().get("alone.local"))
+                .contains("server = \"https://alone.local\"")
+                .doesNotContain("mirror.local");
+    }
+
+    @Test
+    void anEntryUnderConfigsDoesNotHideTheWildcardMirror() throws IOException {
+        write("""
+                mirrors:
+                  "*": {endpoint: ["https://mirror.local"]}
+                  own.local: {endpoint: ["https://other.local"]}
+                  direct.local:
+                configs:
+                  "*": {tls: {ca_file: /etc/ca.pem}}
+                  shop.local: {auth: {username: till, password: secret}}
+                  registry-1.docker.io: {auth: {username: till, password: secret}}
+                """);
+        String mirror = """
+                [host."https://mirror.local"]
+                  capabilities = ["pull", "resolve"]
+                  ca = ["/etc/ca.pem"]
+                """;
+
+        assertThat(toml("shop.local")).contains("server = \"https://shop.local\"", mirror);
+        assertThat(toml("docker.io")).contains(mirror);
+        assertThat(toml("own.local")).doesNotContain("mirror.local");
+        assertThat(toml("direct.local")).doesNotContain("mirror.local");
+    }
+
+    @Test
+    void anEntryUnderConfigsDoesNotHideTheRewriteRulesOfTheWildcard() throws IOException {
+        write("""
+                mirrors:
+                  "*": {endpoint: ["https://mirror.local"], rewrite: {"^shop/(.*)": "proxy/$1"}}
+                configs:
+                  shop.local: {auth: {username: till, password: secret}}
+                """);
+
+        assertThat(List.of(toml("_default"), toml("shop.local")))
+                .allMatch(toml -> toml.contains("[host.\"http://127.0.0.1:254/0/0\"]"));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.kvorum.network.proxy;
 
-import io.kvorum.model.IpFamily;
 import io.kvorum.model.UrlHost;
 import io.kvorum.network.HostPort;
 import io.kvorum.network.dns.DnsConfig;
@@ -14,14 +13,12 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -34,7 +31,7 @@ final class ConntrackCleanup {
     private static final Logger LOG = LoggerFactory.getLogger(ConntrackCleanup.class);
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
-    private final IpFamily family;
+    private final ProxyConfig config;
     private final List<String> place;
     private final Supplier<Predicate<String>> localAddresses;
 
@@ -44,13 +41,13 @@ final class ConntrackCleanup {
     private List<ServicePortRules> previousRules = List.of();
     private boolean isFailing;
 
-    ConntrackCleanup(IpFamily family) {
-        this(family, List.of(), () -> HostNetwork.read()::isLocal);
+    ConntrackCleanup(ProxyConfig config) {
+        this(config, List.of(), () -> HostNetwork.read()::isLocal);
     }
 
     /** @param place a command prefix, for example to enter a network namespace */
-    ConntrackCleanup(IpFamily family, List<String> place, Supplier<Predicate<String>> localAddresses) {
-        this.family = family;
+    ConntrackCleanup(ProxyConfig config, List<String> place, Supplier<Predicate<String>> localAddresses) {
+        this.config = config;
         this.place = List.copyOf(place);
         this.localAddresses = localAddresses;
     }
@@ -68,7 +65,7 @@ final class ConntrackCleanup {
     void follow(List<ServicePortRules> rules, List<HostPort> hostPorts, Set<String> silent) {
         try {
             resetFlowsTo(rules, silent);
-            compare(UdpListener.targets(rules, hostPorts));
+            compare(UdpListener.targets(rules, hostPorts, config));
             isFailing = false;
         } catch (CommandFailed | KernelCallFailed failure) {
             LOG.atLevel(isFailing ? Level.DEBUG : Level.WARN)
@@ -119,21 +116,28 @@ final class ConntrackCleanup {
         compared = wanted;
     }
 
+    /** The listener of an address precedes that of the node. An address that has left the node can return before its flows expire. */
     private boolean isStale(UdpFlow flow, Map<UdpListener, Set<UdpListener.Target>> all, Predicate<String> isLocal) {
-        Set<UdpListener.Target> exact = all.get(new UdpListener(flow.address(), flow.port()));
-        Set<UdpListener.Target> ofNode = all.get(new UdpListener("", flow.port()));
-        List<Set<UdpListener.Target>> applying = Stream.of(
-                        exact, ofNode != null && isLocal.test(flow.address()) ? ofNode : null)
-                .filter(Objects::nonNull)
-                .toList();
-        return !applying.isEmpty()
-                && applying.stream().noneMatch(targets -> targets.contains(flow.target()))
-                && !flow.target().address().equals(DnsConfig.localAddress(family));
+        var ofNode = new UdpListener("", flow.port());
+        Set<UdpListener.Target> valid = all.get(new UdpListener(flow.address(), flow.port()));
+        if ((valid == null || valid.isEmpty())
+                && all.containsKey(ofNode)
+                && (isLocal.test(flow.address()) || wasTranslated(flow, ofNode))) {
+            valid = all.get(ofNode);
+        }
+        return valid != null
+                && !valid.contains(flow.target())
+                && !flow.target().address().equals(DnsConfig.localAddress(config.family()));
+    }
+
+    private boolean wasTranslated(UdpFlow flow, UdpListener listener) {
+        return !flow.target().address().equals(flow.address())
+                && compared.getOrDefault(listener, Set.of()).contains(flow.target());
     }
 
     private Command conntrack(List<String> arguments) {
         List<String> words = new ArrayList<>(place);
-        words.addAll(List.of("conntrack", "-f", family.select("ipv4", "ipv6")));
+        words.addAll(List.of("conntrack", "-f", config.family().select("ipv4", "ipv6")));
         words.addAll(arguments);
         return new Command(words, "", DEADLINE);
     }

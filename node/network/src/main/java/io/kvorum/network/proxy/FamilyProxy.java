@@ -41,6 +41,7 @@ final class FamilyProxy implements AutoCloseable {
             List<Service> overBudget,
             FailFast failFast,
             NftTable table,
+            BalancerScope scope,
             Set<String> silentAddresses,
             SortedMap<String, InetSocketAddress> probedNodes,
             SortedMap<Integer, HealthCheck> healthChecks,
@@ -66,11 +67,12 @@ final class FamilyProxy implements AutoCloseable {
 
     private volatile boolean isServing;
     private FailFast failFast = FailFast.NONE;
+    private BalancerScope scope = BalancerScope.NONE;
 
     FamilyProxy(ProxyConfig config, Cluster cluster, LocalPods localPods) {
         this.config = config;
         this.cluster = cluster;
-        this.flows = new ConntrackCleanup(config.family());
+        this.flows = new ConntrackCleanup(config);
         this.localPods = localPods.in(config.family());
         this.healthChecks = new HealthChecks(config.nodeAddress());
         this.counter = new RuleCounter(config.family(), NftScript.TABLE);
@@ -95,7 +97,8 @@ final class FamilyProxy implements AutoCloseable {
         Update update = exclusions.translate(services, inFamily(slices), this::translate);
         failFast = update.failFast();
         List<HostPort> hostPorts = localPods.hostPorts();
-        if (!isServing) {
+        if (!isServing || !update.scope().equals(scope)) {
+            scope = update.scope();
             flows.rulesWereMissing();
         }
         load(update.table().withChains(HostPortRules.chains(hostPorts, config.controlPlane())));
@@ -149,11 +152,13 @@ final class FamilyProxy implements AutoCloseable {
                         allServices,
                         allSlices,
                         endpoint -> usable.isUsable(endpoint) && !isUnreadyHere(endpoint));
+        BalancerScope allowed = BalancerScope.of(own);
         return new Update(
                 rules,
                 overBudget,
                 next,
-                NftTableBuilder.table(rules, config, BalancerScope.of(own), next, localPods.staleAddresses(), chains),
+                NftTableBuilder.table(rules, config, allowed, next, localPods.staleAddresses(), chains),
+                allowed,
                 usable.unreachableAddresses(),
                 endpointNodes.others(allSlices),
                 guard.filter(table.healthChecks(allServices, rules)),

@@ -139,8 +139,7 @@ final class NftTableBuilder {
         outside.nodePort().ifPresent(port -> nodePorts.putIfAbsent(nodePort(rule, port), own.outsideVerdict()));
         String balanced = own.balancerVerdict();
         for (String each : outside.balancerAddresses()) {
-            boolean isOwn = each.equals(config.nodeAddress())
-                    || config.externalAddresses().contains(each);
+            boolean isOwn = config.isOwn(each);
             if (!isOwn || scope.allows(each)) {
                 addresses.putIfAbsent(rule.listener(each), balanced);
             }

@@ -29,6 +29,11 @@ public record ProxyConfig(
         options = options.in(IpFamily.of(clusterCidr));
     }
 
+    /** Returns true for an address in a Service's status that stands for all addresses of this node. */
+    boolean isOwn(String balancerAddress) {
+        return balancerAddress.equals(nodeAddress) || externalAddresses.contains(balancerAddress);
+    }
+
     IpFamily family() {
         return IpFamily.of(clusterCidr);
     }

@@ -20,7 +20,8 @@ record UdpListener(String address, int port) {
     record Target(String address, int port) {}
 
     /** Returns the valid targets of each listener. */
-    static Map<UdpListener, Set<Target>> targets(List<ServicePortRules> rules, List<HostPort> hostPorts) {
+    static Map<UdpListener, Set<Target>> targets(
+            List<ServicePortRules> rules, List<HostPort> hostPorts, ProxyConfig config) {
         Map<UdpListener, Set<Target>> targets = new HashMap<>();
         for (ServicePortRules rule : rules) {
             if (rule.protocol().equals("udp")) {
@@ -29,6 +30,9 @@ record UdpListener(String address, int port) {
                         .collect(Collectors.toSet());
                 rule.addresses().forEach(address -> add(targets, address, rule.port(), backends));
                 rule.outside().nodePort().ifPresent(port -> add(targets, "", port, backends));
+                if (rule.outside().balancerAddresses().stream().anyMatch(config::isOwn)) {
+                    add(targets, "", rule.port(), backends);
+                }
             }
         }
         hostPorts.stream()

@@ -58,7 +58,7 @@ class ConntrackCleanupTest {
         for (String pod : List.of("pod", "second")) {
             hosts.start(pod, "busybox", "httpd", "-f", "-p", "8080", "-h", "/usr/share/common-licenses");
         }
-        flows = new ConntrackCleanup(IpFamily.IPV4, hosts.place("node"), () -> NodeWithPod.NODE::equals);
+        flows = new ConntrackCleanup(CONFIG, hosts.place("node"), () -> NodeWithPod.NODE::equals);
     }
 
     @AfterEach
@@ -135,27 +135,86 @@ class ConntrackCleanupTest {
         addEntry(node, port, leadsToRemovedPod ? OTHER_POD : node, leadsToRemovedPod ? 8514 : port, 1000);
         addEntry(node, port, NodeWithPod.POD, 8514, 1001);
         addEntry("198.51.100.7", port, "198.51.100.7", port, 1002);
-        var syslog = new ServicePortRules(
-                "default/syslog:514/udp",
-                "udp",
-                "10.43.0.7",
-                514,
-                new Outside(Optional.of(30514), List.of(), List.of(node), List.of(), false),
-                List.of(new Backend(NodeWithPod.POD, 8514, true)),
-                false,
-                Optional.empty());
 
-        flows.follow(List.of(syslog), List.of(), Set.of());
+        flows.follow(List.of(syslog(node, NodeWithPod.POD)), List.of(), Set.of());
 
         assertThat(hosts.in("node", "conntrack", "-L", "-p", "udp"))
                 .doesNotContain("sport=1000")
                 .contains("sport=1001", "sport=1002");
     }
 
+    /** The Service's status lists only the node's main address. A virtual IP can be elsewhere while the pod is replaced. */
+    @ParameterizedTest
+    @CsvSource({
+        "192.0.2.9, 514, true",
+        "192.0.2.9, 30514, true",
+        "192.0.2.9, 514, false",
+        "192.0.2.9, 30514, false",
+        "192.0.2.7, 514, false",
+        "fd00::9, 514, true",
+        "fd00::9, 30514, true",
+        "fd00::9, 514, false",
+        "fd00::7, 514, false"
+    })
+    void udpFlowToAnyAddressOfTheNodeFollowsTheNewPod(String address, int port, boolean isLocalMeanwhile) {
+        IpFamily family = IpFamily.of(address);
+        String node = family.select(NodeWithPod.NODE, "fd00::1");
+        String oldPod = family.select(OTHER_POD, "fd42::6");
+        String newPod = family.select(NodeWithPod.POD, "fd42::5");
+        var config = new ProxyConfig(
+                "node",
+                node,
+                List.of(),
+                family.select("10.42.0.0/16", "fd42::/56"),
+                family.select("10.43.0.0/16", "fd43::/112"),
+                ControlPlaneAccess.NONE,
+                Optional::empty,
+                true,
+                ProxyOptions.NONE);
+        var cleanup = new ConntrackCleanup(
+                config,
+                hosts.place("node"),
+                () -> each -> each.equals(node) || (isLocalMeanwhile && each.equals(address)));
+        cleanup.follow(List.of(syslog(node, oldPod)), List.of(), Set.of());
+        addEntry(address, port, oldPod, 8514, 1000);
+        addEntry(address, port, newPod, 8514, 1001);
+        addEntry(address, 123, address, 123, 1002);
+
+        cleanup.follow(List.of(syslog(node, newPod)), List.of(), Set.of());
+
+        assertThat(hosts.in("node", "conntrack", "-f", family.select("ipv4", "ipv6"), "-L", "-p", "udp"))
+                .doesNotContain("sport=1000")
+                .contains("sport=1001", "sport=1002");
+    }
+
+    private static ServicePortRules syslog(String node, String pod) {
+        IpFamily family = IpFamily.of(node);
+        return new ServicePortRules(
+                "default/syslog:514/udp",
+                "udp",
+                family.select("10.43.0.7", "fd43::7"),
+                514,
+                new Outside(
+                        Optional.of(30514),
+                        List.of(family.select("192.0.2.7", "fd00::7")),
+                        List.of(node),
+                        List.of(),
+                        false),
+                List.of(new Backend(pod, 8514, true)),
+                false,
+                Optional.empty());
+    }
+
     private void addEntry(String address, int port, String target, int targetPort, int senderPort) {
         String command =
                 "conntrack -I -p udp -t 60 -s %1$s -d %2$s --sport %6$d --dport %3$d -r %4$s -q %1$s --reply-port-src %5$d --reply-port-dst %6$d"
-                        .formatted(NodeWithPod.OTHER, address, port, target, targetPort, senderPort);
+                        .formatted(
+                                IpFamily.of(address).select(NodeWithPod.OTHER, "fd00::2"),
+                                address,
+                                port,
+                                target,
+                                targetPort,
+                                senderPort);
         hosts.in("node", command.split(" "));
     }
 }

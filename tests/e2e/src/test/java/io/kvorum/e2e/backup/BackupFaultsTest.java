@@ -49,7 +49,6 @@ class BackupFaultsTest {
                         + "]\nbackup-schedule-cron: '@yearly'\nbackup-retention: 2\nbackup-bandwidth-limit: 4096"));
         site.on("h2", "mkdir " + USB + "; mount -t tmpfs -o size=400m usb " + USB);
         site.cluster.form(SERVERS);
-        Distribution.provideImages(lab, "h4");
         startAgent();
         site.startPod("till", "h4", "busybox:1", "[ -e /data/sale ] || echo first >/data/sale; sleep 99999", "data");
         site.startPod("stock", "h3", "busybox:1", "sleep 99999", "data");

@@ -2,7 +2,6 @@ package io.kvorum.e2e.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -34,7 +33,6 @@ final class SequenceSite {
     }
 
     void joinAgent() {
-        Distribution.provideImages(lab, other);
         site.start(other, "agent", "--server", lab.url(site.server), "--token", site.cluster.token(site.server));
         site.await(site.server, "kubectl wait --for=condition=Ready --timeout=5s node/" + other);
     }

@@ -24,8 +24,8 @@ final class Matrix {
     private static final String ETCD = HostFiles.SERVER + "/db/etcd";
     private static final Pattern REMEDY =
             Pattern.compile("(?i)\\b(restore|delete|remove|copy|move|run|start it|start the server)\\b");
-    /** One file represents the contents of all unpacked layers. */
-    private static final Pattern REPRESENTED = Pattern.compile("/snapshots/\\d+/fs/(?!etc/group$)");
+    /** One file represents the contents of all unpacked layers. The image archives are the administrator's, and the source of repairs. */
+    private static final Pattern OMITTED = Pattern.compile("/snapshots/\\d+/fs/(?!etc/group$)|/agent/images/");
 
     private final Setup setup;
     private final Selection selection;
@@ -73,7 +73,7 @@ final class Matrix {
         List<Case> cases = new ArrayList<>();
         for (String file : site.files().checksums().keySet()) {
             for (Damage damage : Damage.values()) {
-                if (!REPRESENTED.matcher(file).find()
+                if (!OMITTED.matcher(file).find()
                         && damage.appliesTo(site.files().path(file))) {
                     cases.add(new Case(file, damage));
                 }

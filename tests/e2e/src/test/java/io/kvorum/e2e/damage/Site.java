@@ -36,7 +36,7 @@ final class Site {
     /** Hides the bundled images that the pod does not need, and reports the exit status. */
     private static final String WRAPPER = """
             trap : TERM
-            [ -d /run/images ] || { mkdir /run/images; cp -p "$0/pause.tar" "$0/busybox.tar" /run/images; mount --bind /run/images "$0"; }
+            [ -d /run/images ] || { mkdir /run/images; cp -p "$0/pause.tar" /run/images; mount --bind /run/images "$0"; }
             "$@"
             echo "%s$?"
             """.formatted(EXITED);
@@ -69,6 +69,10 @@ final class Site {
 
     /** Forms the cluster, uses it, and cuts the power right after the last acknowledged write. */
     void create() throws IOException {
+        for (HostFiles disk : disks.values()) {
+            // The pod does not need it, and each case would copy its files.
+            Files.delete(disk.path("/var/lib/rancher/k3s/agent/images/nginx.tar"));
+        }
         spawn(firstServer);
         awaitReady(firstServer);
         token = Files.readString(disks.get(firstServer).path(HostFiles.SERVER + "/token"))

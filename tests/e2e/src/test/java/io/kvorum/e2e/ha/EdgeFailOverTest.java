@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests which failures move pods and traffic with the edge failover profile. */
+/** Tests which failures move pods and traffic by default. */
 @Tag("ha")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EdgeFailOverTest {
@@ -32,7 +32,7 @@ class EdgeFailOverTest {
     @RegisterExtension
     private static final Lab lab = new Lab("ha", "10.94.0", 3);
 
-    private static final ServerCluster cluster = new ServerCluster(lab, List.of("--edge-failover"));
+    private static final ServerCluster cluster = new ServerCluster(lab);
 
     private String leader;
     private String follower;
@@ -47,7 +47,13 @@ class EdgeFailOverTest {
 
     @BeforeEach
     void awaitStableCluster() {
-        Await.until("three ready pods", SOON, () -> readyPods("h1").size() == 3);
+        Await.until(
+                "three ready pods",
+                SOON,
+                () -> readyPods("h1").stream()
+                                .filter(pod -> pod.contains(" shop-"))
+                                .count()
+                        == 3);
         Await.until(
                 "all nodes are reachable",
                 SOON,
@@ -152,6 +158,50 @@ class EdgeFailOverTest {
         Await.until("the pod is ready again", SOON, () -> readyPods(observer).contains(ready));
         Await.until(
                 "the reports are removed", SOON, () -> !annotations(follower).contains("unreachable-from"));
+    }
+
+    @Test
+    @Order(6)
+    void podWithAHostPathWaitsForItsHostAndKeepsItsData() {
+        cluster.apply(observer, """
+                apiVersion: apps/v1
+                kind: Deployment
+                metadata: {name: till}
+                spec:
+                  selector: {matchLabels: {app: till}}
+                  template:
+                    metadata: {labels: {app: till}}
+                    spec:
+                      containers: [{name: till, image: nginx, volumeMounts: [{name: data, mountPath: /data}]}]
+                      volumes: [{name: data, hostPath: {path: /var/lib/till, type: DirectoryOrCreate}}]
+                """);
+        Await.until("the pod is ready", SOON, () -> !tills(observer).isEmpty());
+        List<String> before = tills(observer);
+        String host = before.getFirst().split(" ")[0];
+        String other = host.equals(observer) ? leader : observer;
+        cluster.kubectl(other, "exec", "deployment/till", "--", "sh", "-c", "echo sales >/data/ledger; sync");
+
+        lab.powerOff(host);
+
+        Await.until(
+                "the event of the waiting pod",
+                SOON,
+                () -> cluster.tryKubectl(other, "get", "events", "--field-selector=reason=WaitingForNode")
+                        .out()
+                        .contains("hostPath /var/lib/till"));
+        cluster.powerOn(host);
+        cluster.awaitReady(host);
+        Await.until("the same pod is ready", SOON, () -> tills(other).equals(before));
+        Await.until(
+                "the data",
+                SOON,
+                () -> cluster.tryKubectl(other, "exec", "deployment/till", "--", "cat", "/data/ledger")
+                        .out()
+                        .equals("sales\n"));
+    }
+
+    private static List<String> tills(String by) {
+        return readyPods(by).stream().filter(pod -> pod.contains(" till-")).toList();
     }
 
     private void letOutageLast(int seconds) {

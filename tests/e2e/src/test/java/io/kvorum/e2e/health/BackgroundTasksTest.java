@@ -85,7 +85,6 @@ class BackgroundTasksTest {
                         sockets.resolve(host));
         List<String> command = new ArrayList<>(List.of("env", "KVORUM_JVM_OPTIONS=" + options));
         command.addAll(node);
-        Distribution.provideImages(LAB, host);
         LAB.spawn(host, "kvorum", command);
     }
 

@@ -81,7 +81,6 @@ class DoctorTest {
     @Order(2)
     void healthyClusterHasNoFindings() {
         CLUSTER.join("h3", "h1");
-        Distribution.provideImages(LAB, "h4");
         LAB.spawn(
                 "h4",
                 "kvorum",

@@ -3,7 +3,6 @@ package io.kvorum.e2e.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.e2e.fixture.Await;
-import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.OneServer;
 import java.io.IOException;
@@ -32,7 +31,6 @@ class NodeMetricsTest {
     @BeforeAll
     static void start() throws IOException {
         server = OneServer.start(lab);
-        Distribution.provideImages(lab, "h2");
         lab.spawn("h2", "kvorum", server.agentCommand("--kube-proxy-arg=metrics-bind-address=" + lab.address("h2")));
         server.apply("""
         apiVersion: v1
@@ -102,7 +100,6 @@ class NodeMetricsTest {
 
     @Test
     void aNodeStartsAlthoughTheProxysPortIsInUse() throws IOException {
-        Distribution.provideImages(lab, "h3");
         // The kubelet's health listener already has this address.
         lab.spawn("h3", "kvorum", server.agentCommand("--kube-proxy-arg=metrics-bind-address=127.0.0.1:10248"));
 

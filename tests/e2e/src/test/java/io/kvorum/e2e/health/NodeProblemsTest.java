@@ -34,7 +34,6 @@ class NodeProblemsTest {
     @BeforeAll
     static void start() {
         CLUSTER.form(List.of("h1"));
-        Distribution.provideImages(LAB, "h2");
         startAgent();
         Await.until(
                 "the probes of both nodes",

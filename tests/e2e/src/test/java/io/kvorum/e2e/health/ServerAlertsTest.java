@@ -50,7 +50,6 @@ class ServerAlertsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        Distribution.provideImages(lab, HOST);
         startServer();
         cluster.awaitReady(HOST);
         prometheus.start(cluster, List.of(HOST));

@@ -90,13 +90,15 @@ final class StatusTest {
                   - metadata: {name: data}
                     spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
                 """);
-        await(0, "2 of 2 available");
+        assertThat(await(0, "StatefulSet default/ledger would not survive the loss of h3"))
+                .contains("2 of 2 available", "1 of 2 workloads survive the loss of any host");
         lab.powerOff("h3");
 
         assertThat(await(DEGRADED, "2 of 3 servers reachable"))
                 .contains("tolerates no failure", "Server h3 (%s) is unreachable.".formatted(lab.address("h3")))
                 .contains("2 of 3 ready", "1 of 2 available");
-        await(DEGRADED, "StatefulSet default/ledger has no available pod: pod ledger-0 is on node h3");
+        assertThat(await(DEGRADED, "StatefulSet default/ledger has no available pod: pod ledger-0 is on node h3"))
+                .contains("k3s backup restore --node h3");
         assertThat(cluster.command("h1", "k3s", "doctor").out())
                 .containsOnlyOnce("does not respond to h1")
                 .contains("default/data-ledger-0", "describe statefulset/ledger", "(not checked: h3)")

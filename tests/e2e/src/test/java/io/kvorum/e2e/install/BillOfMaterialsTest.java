@@ -32,8 +32,8 @@ final class BillOfMaterialsTest {
                 .toList();
 
         assertThat(names)
-                .contains("jetty-server", "jraft-core", "containerd", "restic", "busybox-static", "nginx", "openjdk")
-                .doesNotContain("junit-jupiter", "rocksdbjni");
+                .contains("jetty-server", "jraft-core", "containerd", "restic", "busybox-static", "openjdk")
+                .doesNotContain("junit-jupiter", "rocksdbjni", "nginx");
         assertThat(names.contains("traefik")).isEqualTo(Distribution.hasTraefik());
     }
 

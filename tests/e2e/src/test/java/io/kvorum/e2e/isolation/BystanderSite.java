@@ -53,7 +53,6 @@ final class BystanderSite {
         virtualAddress = lab.subnet() + ".100";
         cluster = new ServerCluster(lab, List.of("--virtual-ip", virtualAddress)).withTraefik();
         cluster.form(SERVERS);
-        Distribution.provideImages(lab, "h3");
         lab.spawn(
                 "h3",
                 "kvorum",

@@ -1,7 +1,6 @@
 package io.kvorum.e2e.isolation;
 
 import io.kvorum.e2e.fixture.Await;
-import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.ScriptedCluster;
 import java.util.ArrayList;
@@ -55,7 +54,6 @@ final class HolderSite extends ScriptedCluster {
     }
 
     void join(String host, boolean isServer) {
-        Distribution.provideImages(lab, host);
         startHolder(host, isServer);
         awaitHolder(host);
     }

@@ -55,7 +55,7 @@ final class ManualCommandsTest {
         for (String host : List.of("h1", "h2", "h3")) {
             machines.root(host, "mkdir -p /media/stick; ln -s %s /media/stick/release".formatted(machines.releases()));
         }
-        Distribution.provideImages(machines.lab(), "h1");
+        machines.root("h3", "rm /var/lib/rancher/k3s/agent/images/nginx.tar");
         machines.provideUnpacked("h1", "h2", "h3");
     }
 
@@ -130,10 +130,9 @@ final class ManualCommandsTest {
         setJvmOptions("h1", "KVORUM_JVM_OPTIONS=\"-XX:TieredStopAtLevel=1\"");
         setJvmOptions("h2", "KVORUM_JVM_OPTIONS=\"-Xmx384m\"");
         // The quorum needs both servers, so each installation waits for the other.
-        String offline =
-                "GITHUB_URL=/media/stick/release sh /media/stick/release/install.sh server --cluster-init --edge-failover";
+        String offline = "GITHUB_URL=/media/stick/release sh /media/stick/release/install.sh server --cluster-init";
         String join = commands.text(
-                        "curl -sfL http://ADDRESS/install.sh | sh -s - server --server https://FIRST:6443 --token K10... --edge-failover")
+                        "curl -sfL http://ADDRESS/install.sh | sh -s - server --server https://FIRST:6443 --token K10...")
                 + " " + String.join(" ", tuning);
         atOnce(
                 () -> commands.runWithStderr("h1", offline),
@@ -147,13 +146,12 @@ final class ManualCommandsTest {
         assertThat(machines.root("h2", "cat /etc/systemd/system/k3s.service")).doesNotContain(commands.token());
 
         // The other installation methods find nothing to change.
-        assertThat(commands.run(
-                        "h1", "curl -sfL http://ADDRESS/install.sh | sh -s - server --cluster-init --edge-failover"))
+        assertThat(commands.run("h1", "curl -sfL http://ADDRESS/install.sh | sh -s - server --cluster-init"))
                 .contains("nothing changed");
         assertThat(machines.root(
                         "h1",
                         "cd /media/stick/release; GITHUB_URL=file:///media/stick/release "
-                                + commands.text("sh install.sh server --cluster-init --edge-failover")))
+                                + commands.text("sh install.sh server --cluster-init")))
                 .contains("nothing changed");
         assertThat(commands.run("h1", "k3s check-config")).doesNotContain("missing");
         assertThat(commands.run("h1", "k3s server --help")).contains("--cluster-init", "but ignored");

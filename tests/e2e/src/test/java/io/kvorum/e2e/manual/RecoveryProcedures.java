@@ -5,6 +5,7 @@ import static io.kvorum.e2e.fixture.SystemdHosts.INSTALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.e2e.fixture.Await;
+import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.SystemdHosts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ final class RecoveryProcedures {
         // From here on, h2 is configured only by config.yaml.
         Files.writeString(
                 machines.lab().path("h2", "/etc/rancher/k3s").resolve("config.yaml"),
-                commands.file("token: ") + "edge-failover: true\n" + timings);
+                commands.file("token: ") + timings);
         machines.root("h2", "INSTALL_K3S_SKIP_START=true sh /media/stick/release/install.sh server");
         assertThat(machines.root("h2", "cat /etc/systemd/system/k3s.service.env"))
                 .doesNotContain("K3S_TOKEN");
@@ -75,6 +76,7 @@ final class RecoveryProcedures {
         commands.run("h3", "k3s-agent-uninstall.sh");
         assertThat(machines.root("h3", "ls /usr/local/bin /var/lib/rancher /etc/systemd/system"))
                 .doesNotContain("k3s");
+        Distribution.provideImages(machines.lab(), "h3");
         machines.provideUnpacked("h3");
         machines.copy("h1", "h3", BackupProcedures.DIRECTORY + saved);
         machines.root("h3", "mv %s /root/snapshot".formatted(BackupProcedures.DIRECTORY + saved));
@@ -153,6 +155,7 @@ final class RecoveryProcedures {
         commands.run("h2", "k3s-uninstall.sh");
         assertThat(machines.root("h2", "ls /usr/local/bin /var/lib/rancher /etc/systemd/system"))
                 .doesNotContain("k3s");
+        Distribution.provideImages(machines.lab(), "h2");
         machines.provideUnpacked("h2");
         OpenRc.replaceSystemd(machines, "h2");
 

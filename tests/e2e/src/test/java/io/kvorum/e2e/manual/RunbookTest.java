@@ -77,6 +77,7 @@ final class RunbookTest {
     static void boot() throws IOException {
         runbook = Runbook.load("/runbook.md");
         for (int host = 1; host <= HOSTS; host++) {
+            root(h(host), "rm -r /var/lib/rancher/k3s");
             bare.put(h(host), traces(h(host)));
             Distribution.provideImages(machines.lab(), h(host));
         }

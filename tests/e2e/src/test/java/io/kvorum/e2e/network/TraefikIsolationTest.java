@@ -47,7 +47,6 @@ class TraefikIsolationTest {
     static void start() throws IOException {
         site = EchoSite.start(lab);
         server = site.server();
-        Distribution.provideImages(lab, "h2");
         lab.spawn("h2", "kvorum", server.agentCommand());
         server.kubectl("create", "rolebinding", "owner", "--clusterrole=cluster-admin", "--user=tenant");
         server.kubectl("create", "service", "clusterip", "nothing", "--tcp=80");

@@ -395,7 +395,9 @@ class AgentsTest {
         server.kubectl("run", "till", "--image=" + image, "--overrides={\"spec\":{\"nodeName\":\"h2\"}}");
 
         server.kubectl("wait", "--for=condition=Ready", "pod/till", "--timeout=60s");
-        assertThat(server.kubectl("describe", "pod", "till")).contains("Successfully pulled image");
+        assertThat(server.kubectl("describe", "pod", "till")).contains("was copied from another node");
+        // Only the embedded registry resolves the tag.
+        lab.exec("h2", SOON, Distribution.command("crictl", "pull", image)).expectSuccess();
         server.kubectl("delete", "pod", "till", "--grace-period=1");
     }
 

@@ -120,14 +120,22 @@ class HostChangesTest {
     }
 
     @Test
-    void datagramsOfASenderThatPrecedesItsServiceArrive() {
-        try (var device = new UdpDevice(LAB, "h2")) {
+    void datagramsToASecondAddressReachALaterServiceAndItsNewPods() {
+        String second = LAB.subnet() + ".77";
+        sh("ip address add %s/24 dev eth0".formatted(second));
+        try (var device = new UdpDevice(LAB, "h2", () -> second)) {
             Await.until(
                     "an untranslated flow",
                     LIMIT,
                     () -> sh("/run/k3s/bin/conntrack -L -p udp").contains("dport=30515"));
             CLUSTER.apply("h1", device.manifest());
             device.awaitDatagrams();
+
+            CLUSTER.kubectl("h1", "delete", "pods", "--selector=app in (udp-514, udp-30515)", "--grace-period=1");
+
+            device.awaitDatagrams();
+        } finally {
+            sh("ip address delete %s/24 dev eth0".formatted(second));
         }
     }
 

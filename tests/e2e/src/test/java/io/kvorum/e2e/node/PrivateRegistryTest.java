@@ -24,7 +24,7 @@ class PrivateRegistryTest {
     static Path directory;
 
     @RegisterExtension
-    private static final Lab lab = new Lab("privat", "10.99.0", 1);
+    private static final Lab lab = new Lab("privat", "10.99.0", 1).withoutImages();
 
     private static OneServer server;
     private static PrivateRegistry registry;
@@ -33,10 +33,7 @@ class PrivateRegistryTest {
     @BeforeAll
     static void start() throws Exception {
         registry = PrivateRegistry.start(
-                directory,
-                Distribution.DIRECTORY.resolve("images/busybox.tar"),
-                lab.subnet() + ".253",
-                "till:open sesame");
+                directory, Distribution.testImage("busybox"), lab.subnet() + ".253", "till:open sesame");
         Path tenantDirectory = Files.createDirectory(directory.resolve("tenant"));
         tenantRegistry = PrivateRegistry.start(
                 tenantDirectory,
@@ -82,16 +79,18 @@ class PrivateRegistryTest {
     }
 
     @Test
-    void aStandInRunsOnlyIfThePullFails() {
+    void noOtherProgramRunsUnderTheNameOfAnImageThatCannotBePulled() {
         server.kubectl("run", "real", "--image=nginx:alpine", "--", "sleep", "3600");
-        server.kubectl("run", "stand-in", "--image=busybox:1", "--", "sleep", "3600");
-        server.kubectl("wait", "--for=condition=Ready", "pod/real", "pod/stand-in", "--timeout=60s");
+        server.kubectl("run", "missing", "--image=busybox:1", "--", "sleep", "3600");
+        server.kubectl("wait", "--for=condition=Ready", "pod/real", "--timeout=60s");
 
         server.kubectl("exec", "real", "--", "test", "!", "-e", "/etc/nginx");
         Await.until(
-                "the event",
+                "the failed pull",
                 Duration.ofSeconds(60),
-                () -> server.kubectl("describe", "pod", "stand-in").contains("bundled stand-in instead of image"));
+                () -> server.kubectl("describe", "pod", "missing").contains("ErrImagePull"));
+        assertThat(server.kubectl("get", "pod", "missing", "-o=jsonpath={.status.phase}"))
+                .isEqualTo("Pending");
         assertThat(lab.path("h1", "/var/lib/rancher/k3s/agent/images")).isEmptyDirectory();
     }
 

@@ -65,8 +65,9 @@ final class NodeImageTest {
     }
 
     private static void start(String name, String options, String arguments) {
-        run("docker run -d --privileged --network nodes --name %1$s --hostname %1$s -e K3S_TOKEN=secret %2$s %3$s %4$s"
-                .formatted(name, options, IMAGE, arguments));
+        run(
+                "docker run -d --privileged --network nodes --name %1$s --hostname %1$s -e K3S_TOKEN=secret -v %2$s:%2$s:ro %3$s %4$s %5$s"
+                        .formatted(name, "/var/lib/rancher/k3s/agent/images", options, IMAGE, arguments));
     }
 
     @Test

@@ -26,8 +26,10 @@ final class BuildScriptsTest extends ScriptFixture {
         program("dist/tools/traefik", "test -e network");
         program("dist/tools/helm", "test -e network");
 
+        write("images/nginx.tar", "from an earlier build");
+
         assertThat(run("dist/images/build images 2>&1").expectSuccess()).contains("no helm", "no Traefik");
-        assertThat(root.resolve("images/nginx.tar")).exists();
+        assertThat(run("cd images; echo *.tar").expectSuccess()).isEqualTo("k3s.tar pause.tar\n");
         assertThat(root.resolve("images/on-demand/helm.tar")).doesNotExist();
 
         Files.createFile(root.resolve("network"));

@@ -46,6 +46,7 @@ final class PackageScriptsTest extends ScriptFixture {
                 "nftables",
                 "containerd",
                 "containernetworking-plugins",
+                "docker-registry",
                 "etcd-server",
                 "xfsprogs",
                 "postgresql",
@@ -53,7 +54,8 @@ final class PackageScriptsTest extends ScriptFixture {
                 "prometheus-alertmanager");
         program("archive/prometheus-alertmanager/usr/bin/prometheus-alertmanager", "");
 
-        needPackages("lab runtime clients disks databases monitoring docs").expectSuccess();
+        needPackages("lab runtime clients disks databases monitoring registry docs")
+                .expectSuccess();
 
         assertThat(calls())
                 .filteredOn(call -> call.contains(" -y "))

@@ -47,7 +47,7 @@ class ContainerRuntimeTest {
         if (Distribution.hasTraefik()) {
             server.kubectl("rollout", "status", "-n", "kube-system", "deployment/traefik", "--timeout=100s");
         }
-        assertThat(sh("ctr -n k8s.io containers list")).contains("stand-in.invalid/busybox");
+        assertThat(sh("ctr -n k8s.io containers list")).contains("docker.io/library/busybox");
         assertThat(crictl("ps")).contains("till");
         assertThat(lab.path("h1", "/run/k3s/containerd")).doesNotExist();
 

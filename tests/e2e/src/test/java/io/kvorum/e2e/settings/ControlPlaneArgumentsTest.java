@@ -61,7 +61,6 @@ class ControlPlaneArgumentsTest {
                 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=other -keyout ca.key -out ca.crt
                 openssl ca -config ca.conf -cert ca.crt -keyfile ca.key -gencrl -out clients.crl
                 """);
-        Distribution.provideImages(lab, "h1");
         OneServer.on(lab).start();
         await("the server", () -> lab.log("h1", "kvorum").contains("the server is ready"));
     }

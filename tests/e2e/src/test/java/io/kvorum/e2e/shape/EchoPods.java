@@ -2,7 +2,6 @@ package io.kvorum.e2e.shape;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.ScriptedCluster;
 import io.kvorum.model.UrlHost;
@@ -15,7 +14,6 @@ final class EchoPods extends ScriptedCluster {
     }
 
     void startAgent(String host, String url) {
-        Distribution.provideImages(lab, host);
         start(host, "agent", "--server", url, "--token", cluster.token(server));
     }
 

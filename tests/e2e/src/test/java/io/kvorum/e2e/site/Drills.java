@@ -190,7 +190,7 @@ final class Drills {
     }
 
     /** Records the time from the first failed request to the end of the last outage. */
-    private void measureOutage(String event, List<Target> targets, Runnable action) {
+    void measureOutage(String event, List<Target> targets, Runnable action) {
         observe(event, targets, action)
                 .forEach((target, outages) -> table.add(
                         event + ": " + target,
@@ -202,7 +202,7 @@ final class Drills {
     }
 
     /** Measures a site that is down, so the outage starts with the action. */
-    private void measureStart(String event, List<Target> targets, Runnable action) {
+    void measureStart(String event, List<Target> targets, Runnable action) {
         lab.flushNeighbors();
         measureOutage(event, targets, action);
     }

@@ -25,6 +25,8 @@ record Fault(Kind kind, List<String> hosts, Duration length, Duration clockOffse
         POWER_ONE(1, true),
         POWER_TWO(2, true),
         POWER_ALL(3, true),
+        /** The registry drops all packets while a host loses power, and until the site is complete again. */
+        REGISTRY_AWAY(1, true),
         RESTART(1, true),
         KILL(1, true),
         /** The process gets SIGSTOP. */

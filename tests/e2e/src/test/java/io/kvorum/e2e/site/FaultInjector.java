@@ -23,6 +23,10 @@ record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clock
         String host = fault.hosts().getFirst();
         switch (fault.kind()) {
             case POWER_ONE, POWER_TWO, POWER_ALL -> site.powerOff(fault.hosts());
+            case REGISTRY_AWAY -> {
+                site.registry().setAway(true);
+                site.powerOff(fault.hosts());
+            }
             case RESTART -> site.cluster().stop(host);
             case KILL -> signal(host, "KILL");
             case HANG -> signal(host, "STOP");
@@ -59,6 +63,7 @@ record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clock
         String host = fault.hosts().getFirst();
         switch (fault.kind()) {
             case POWER_ONE, POWER_TWO, POWER_ALL -> site.powerOn(fault.hosts());
+            case REGISTRY_AWAY -> recoverWithoutRegistry(host);
             case RESTART, KILL -> {
                 Await.until(
                         "the exit of the server",
@@ -94,13 +99,22 @@ record FaultInjector(Lab lab, Site site, SiteNetwork network, ServerClocks clock
         }
     }
 
+    private void recoverWithoutRegistry(String host) {
+        try {
+            site.powerOn(List.of(host));
+            site.awaitComplete();
+        } finally {
+            site.registry().setAway(false);
+        }
+    }
+
     private void signal(String host, String name) {
         site.run(host, "kill -%s %s".formatted(name, site.cluster().pid(host)));
     }
 
     private void rebootUnderDatagrams(String host) {
         try (var device = new UdpDevice(lab, host)) {
-            site.cluster().apply(host, device.manifest(site.cluster().nodeName(host)));
+            site.apply(device.manifest(site.cluster().nodeName(host)));
             device.awaitDatagrams();
             site.powerOff(List.of(host));
             site.powerOn(List.of(host));

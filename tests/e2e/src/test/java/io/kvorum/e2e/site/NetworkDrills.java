@@ -46,7 +46,6 @@ record NetworkDrills(Lab lab, Site site, SiteNetwork network, ResultTable table)
     void addressOfAnAgentChanges() {
         String host = Drills.NEW_HOST;
         network.awaitLease(host);
-        Distribution.provideImages(lab, host);
         lab.spawn(
                 host,
                 "kvorum",
@@ -98,7 +97,7 @@ record NetworkDrills(Lab lab, Site site, SiteNetwork network, ResultTable table)
 
     void nodeRebootsWhileADeviceSends() {
         try (var device = new UdpDevice(lab, "h2")) {
-            site.cluster().apply("h1", device.manifest());
+            site.apply(device.manifest());
             device.awaitDatagrams();
             site.powerOff(List.of("h2"));
             site.powerOn(List.of("h2"));

@@ -8,6 +8,7 @@ import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.ServerCluster;
 import io.kvorum.e2e.fixture.Shell;
+import io.kvorum.e2e.fixture.TestRegistry;
 import io.kvorum.model.IpFamily;
 import io.kvorum.model.UrlHost;
 import java.io.IOException;
@@ -30,7 +31,9 @@ final class Site {
     static final List<String> HOSTS = List.of("h1", "h2", "h3");
     static final Duration LIMIT = ServerCluster.START_LIMIT;
 
-    static final String EDGE_FAILOVER = "--edge-failover";
+    /** The size of a lab with a spare host and a registry. */
+    static final int LAB_HOSTS = 5;
+
     private static final List<String> WORKLOADS =
             List.of("ledger", "single", "traefik", "traefik", "traefik", "web", "web");
 
@@ -39,6 +42,8 @@ final class Site {
     private final Set<String> running = new TreeSet<>(HOSTS);
     /** The hosts that are not a witness. */
     private List<String> servers = HOSTS;
+    /** Empty while the hosts use the test images that they have imported. */
+    private Optional<TestRegistry> registry = Optional.empty();
 
     Site(Lab lab) {
         assumeTrue(Distribution.hasTraefik(), "the image of Traefik needs micromamba and amd64");
@@ -69,21 +74,33 @@ final class Site {
         return lab.address(100, lab.network().families().getLast());
     }
 
+    /** Starts a registry on the lab's last host, from which all pods get their images. Call it before the servers start. */
+    void startRegistry() {
+        var started = new TestRegistry(lab, "h" + LAB_HOSTS);
+        started.start();
+        started.push("nginx", "1.22", Distribution.testImage("nginx"));
+        started.push("busybox", "1", Distribution.testImage("busybox"));
+        registry = Optional.of(started);
+        Stream.concat(HOSTS.stream(), Stream.of(OperatorActions.SPARE)).forEach(started::configure);
+    }
+
+    TestRegistry registry() {
+        return registry.orElseThrow();
+    }
+
     void startServers() {
-        cluster.addFlag(EDGE_FAILOVER);
         cluster.form(HOSTS);
     }
 
     /** Starts two servers, and a witness on the third host. */
     void startWithWitness() {
         servers = others("h3");
-        cluster.addFlag(EDGE_FAILOVER);
         cluster.form(servers);
         cluster.start("h3", List.of("--witness", "--server", lab.url("h1"), "--token", cluster.token("h1")));
         Await.until("three voting members", LIMIT, () -> cluster.voters("h1") == 3, () -> cluster.log("h3"));
     }
 
-    /** Creates the application's pods on the first server before it has {@code --edge-failover}. */
+    /** Creates the application's pods while the first server is alone, and so has no fast failover. */
     void startWithOlderPods() {
         cluster.form(List.of("h1"));
         deploy();
@@ -95,8 +112,6 @@ final class Site {
                         .map(Pod::workload)
                         .toList()
                         .containsAll(WORKLOADS));
-        cluster.addFlag(EDGE_FAILOVER);
-        restart("h1");
         others("h1").forEach(host -> cluster.join(host, "h1"));
         HOSTS.forEach(cluster::awaitReady);
         awaitComplete();
@@ -107,19 +122,31 @@ final class Site {
     }
 
     void deploy(UnaryOperator<String> edit) {
+        String manifest = edit.apply(resource("site.yaml"));
+        if (lab.network().families().contains(IpFamily.IPV6)) {
+            manifest = manifest.replace("listen 80;", "listen 80; listen [::]:80;")
+                    .replace("10.43.0.10 valid=1s ipv6=off", "[fd43::a] valid=1s")
+                    .replace("type: LoadBalancer", "type: LoadBalancer, ipFamilyPolicy: PreferDualStack");
+        }
+        apply(manifest);
+    }
+
+    static String resource(String name) {
         try {
-            String manifest =
-                    edit.apply(Files.readString(Lab.repository().resolve("tests/e2e/src/test/resources/site.yaml")));
-            if (lab.network().families().contains(IpFamily.IPV6)) {
-                manifest = manifest.replace("listen 80;", "listen 80; listen [::]:80;")
-                        .replace("10.43.0.10 valid=1s ipv6=off", "[fd43::a] valid=1s")
-                        .replace("type: LoadBalancer", "type: LoadBalancer, ipFamilyPolicy: PreferDualStack");
-            }
-            retry(
-                    "apply",
-                    "-f",
-                    Files.writeString(lab.disk("h1").resolve("site.yaml"), manifest)
-                            .toString());
+            return Files.readString(
+                    Lab.repository().resolve("tests/e2e/src/test/resources").resolve(name));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Applies a manifest, with the test images of the site's registry if it has one. */
+    void apply(String manifest) {
+        String prefix = registry.map(each -> each.name() + "/").orElse("");
+        try {
+            Path file = lab.disk("h1").resolve("site.yaml");
+            Files.writeString(file, manifest.replaceAll("(image: '?)(nginx:1.22|busybox:1)", "$1" + prefix + "$2"));
+            retry("apply", "-f", file.toString());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -151,10 +178,19 @@ final class Site {
     void reinstall(String host) {
         lab.powerOn(host);
         run(host, "cd /var/lib/rancher/k3s; rm -rf server agent /etc/rancher /var/lib/kubelet/* /var/lib/cni/*");
+        registry.ifPresent(each -> each.configure(host));
         cluster.join(host, others(host).getFirst());
         running.add(host);
         cluster.awaitReady(host);
         run(host, "sync -f /var/lib/rancher");
+    }
+
+    /** Replaces a host with a blank one, on which the action installs a server. */
+    void replace(String host, Runnable installation) {
+        lab.replace(host);
+        registry.ifPresent(each -> each.configure(host));
+        installation.run();
+        running.add(host);
     }
 
     List<String> runningHosts() {

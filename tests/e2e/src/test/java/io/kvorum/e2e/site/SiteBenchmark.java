@@ -74,8 +74,19 @@ class SiteBenchmark {
             new RestartDrill("restart-kill", RestartDrills::holderIsKilled),
             new RestartDrill("restart-hang", RestartDrills::holderHangs));
 
+    private record RegistryDrill(String name, Consumer<RegistryDrills> steps) {}
+
+    /** The last one changes all tags to {@code latest}. */
+    private static final List<RegistryDrill> REGISTRY_DRILLS = List.of(
+            new RegistryDrill("registry-uplink", RegistryDrills::replicasPullTogether),
+            new RegistryDrill("registry-off", RegistryDrills::hostLosesPower),
+            new RegistryDrill("registry-rollout", RegistryDrills::hostLosesPowerAfterARollout),
+            new RegistryDrill("registry-replaced", RegistryDrills::hostLosesPowerAfterAReplacement),
+            new RegistryDrill("registry-latest", RegistryDrills::allLosePower));
+
     @RegisterExtension
-    private final Lab lab = new Lab("drill", "10.181.0", 4).withNetwork(NetworkShape.selected());
+    private final Lab lab =
+            new Lab("drill", "10.181.0", Site.LAB_HOSTS).withoutImages().withNetwork(NetworkShape.selected());
 
     /** The table of the running drills. */
     private ResultTable table = new ResultTable("Application availability", InstantSource.system());
@@ -94,9 +105,14 @@ class SiteBenchmark {
         List<RestartDrill> restarts = RESTART_DRILLS.stream()
                 .filter(drill -> ONLY.matcher(drill.name()).find())
                 .toList();
-        assertThat(selected.size() + withDhcp.size() + restarts.size())
+        List<RegistryDrill> withoutRegistry = REGISTRY_DRILLS.stream()
+                .filter(drill -> lab.network() == NetworkShape.IPV4
+                        && ONLY.matcher(drill.name()).find())
+                .toList();
+        assertThat(selected.size() + withDhcp.size() + restarts.size() + withoutRegistry.size())
                 .as(
-                        "the selection from %s, %s and %s",
+                        "the selection from %s, %s, %s and %s",
+                        REGISTRY_DRILLS.stream().map(RegistryDrill::name).toList(),
                         RESTART_DRILLS.stream().map(RestartDrill::name).toList(),
                         DRILLS.stream().map(Drill::name).toList(),
                         NETWORK_DRILLS.stream().map(NetworkDrill::name).toList())
@@ -122,6 +138,9 @@ class SiteBenchmark {
         if (!restarts.isEmpty()) {
             measureRestarts(restarts, name + "-restart");
         }
+        if (!withoutRegistry.isEmpty()) {
+            measureWithoutRegistry(withoutRegistry);
+        }
         if (!withDhcp.isEmpty()) {
             measureWithDhcp(withDhcp);
         }
@@ -132,14 +151,19 @@ class SiteBenchmark {
         return Lab.repository().resolve(hasAllDrills && RUNS >= 3 ? "tests/bench/results" : "target/results");
     }
 
+    private Site newSite() {
+        var site = new Site(lab);
+        site.startRegistry();
+        return site;
+    }
+
     private void measureRestarts(List<RestartDrill> drills, String name) throws IOException {
         table = new ResultTable("Application availability during restarts", InstantSource.system());
         table.remark(
                 "`./dev bench site --only restart` measures the longest outage of any client while Kvorum stops, restarts or hangs.");
         table.remark("See the [method](../README.md#restarts).");
-        var site = new Site(lab);
+        Site site = newSite();
         Site.HOSTS.forEach(host -> Traffic.install(lab, host));
-        site.cluster().addFlag(Site.EDGE_FAILOVER);
         site.cluster().form(List.of("h1"));
         Map<Boolean, List<RestartDrill>> byIsAlone =
                 drills.stream().collect(Collectors.partitioningBy(RESTART_DRILLS.getFirst()::equals));
@@ -169,6 +193,32 @@ class SiteBenchmark {
         }
     }
 
+    private void measureWithoutRegistry(List<RegistryDrill> drills) throws IOException {
+        table = new ResultTable("Application availability without the registry", InstantSource.system());
+        table.remark("`./dev bench site --only registry` measures outages while the registry drops all packets.");
+        table.remark("See the [method](../README.md#registry-outages).\n");
+        lab.withSystemd().recreate();
+        Site site = newSite();
+        var steps = new RegistryDrills(lab, site, table, reason -> fail(site, "registry", reason));
+        try {
+            steps.install();
+            for (RegistryDrill drill : drills) {
+                for (int run = 1; run <= RUNS; run++) {
+                    System.out.printf(
+                            "== %s run %d: %s%n", InstantSource.system().instant(), run, drill.name());
+                    drill.steps().accept(steps);
+                }
+            }
+        } catch (AssertionError | RuntimeException e) {
+            fail(site, "registry", e.toString());
+        }
+        steps.recordUplink();
+        Path results = results(drills.equals(REGISTRY_DRILLS));
+        table.write(results, "site-registry");
+        lab.keepLogs("site-registry");
+        System.out.println(Files.readString(results.resolve("site-registry.md")));
+    }
+
     private void measureWithDhcp(List<NetworkDrill> drills) throws IOException {
         table = new ResultTable("Application availability with DHCP", InstantSource.system());
         table.remark("`./dev bench site --only dhcp` measures when a client of three servers is served again.");
@@ -185,7 +235,7 @@ class SiteBenchmark {
 
     /** Takes drills from the queue until it is empty or a drill leaves the site in an unknown state. */
     private void runOnNewSite(int run, Deque<Drill> remaining) {
-        var site = new Site(lab);
+        Site site = newSite();
         site.startWithOlderPods();
         while (!remaining.isEmpty()) {
             Drill drill = remaining.remove();
@@ -201,7 +251,7 @@ class SiteBenchmark {
     }
 
     private void runWithDhcp(int run, List<NetworkDrill> drills) {
-        var site = new Site(lab);
+        Site site = newSite();
         var network = new SiteNetwork(lab, site);
         network.equipHosts();
         site.startServers();

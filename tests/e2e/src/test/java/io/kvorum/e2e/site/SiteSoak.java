@@ -41,10 +41,10 @@ class SiteSoak {
     private static final Duration NOTIFICATION_LIMIT = Duration.ofMinutes(2);
     private static final Duration STABLE = Duration.ofSeconds(10);
 
-    private static final SystemdHosts INSTALLED_HOSTS = new SystemdHosts("year", "10.182.3", 4)
+    private static final SystemdHosts INSTALLED_HOSTS = new SystemdHosts("year", "10.182.3", Site.LAB_HOSTS)
             .withDhcp(SiteNetwork.CLIENTS)
             .withLoopDisks();
-    private static final Lab lab = IS_YEAR ? INSTALLED_HOSTS.lab() : newLab();
+    private static final Lab lab = (IS_YEAR ? INSTALLED_HOSTS.lab() : newLab()).withoutImages();
 
     @RegisterExtension
     private static final Extension hosts = IS_YEAR ? INSTALLED_HOSTS : lab;
@@ -59,8 +59,10 @@ class SiteSoak {
 
     private static Lab newLab() {
         return HAS_DHCP
-                ? new Lab("dsoak", "10.182.2", 3).withDhcp(SiteNetwork.CLIENTS)
-                : (IS_HARDENED ? new Lab("hard", "10.182.1", 3) : new Lab("soak", "10.182.0", 4))
+                ? new Lab("dsoak", "10.182.2", Site.LAB_HOSTS).withDhcp(SiteNetwork.CLIENTS)
+                : (IS_HARDENED
+                                ? new Lab("hard", "10.182.1", Site.LAB_HOSTS)
+                                : new Lab("soak", "10.182.0", Site.LAB_HOSTS))
                         .withLoopDisks()
                         .withNetwork(IS_HARDENED ? NetworkShape.DUAL_WIREGUARD : NetworkShape.IPV4);
     }
@@ -73,6 +75,7 @@ class SiteSoak {
                 SEED,
                 LENGTH.toMinutes());
         assertThat(Fault.Kind.values()).as("the kinds that --only selects from").anyMatch(SiteSoak::isSelected);
+        site.startRegistry();
         try (var receiver = new Receiver(lab)) {
             if (IS_YEAR) {
                 runYear(receiver);
@@ -111,7 +114,7 @@ class SiteSoak {
         }
         site.deploy();
         site.awaitComplete();
-        // The fixture does not sync the image archives that it copies.
+        // The fixture does not sync the files that it writes.
         Site.HOSTS.forEach(host -> site.run(host, "sync -f /var/lib/rancher"));
         if (IS_QUIET) {
             expectNoAlarm(receiver);
@@ -205,6 +208,8 @@ class SiteSoak {
     private static boolean isSelected(Fault.Kind kind) {
         return (IS_YEAR || kind.isPossible(HAS_DHCP))
                 && !(IS_HARDENED && kind.isOperatorAction())
+                // The hardened settings include AlwaysPullImages.
+                && !((IS_HARDENED || IS_YEAR) && kind == Fault.Kind.REGISTRY_AWAY)
                 && ONLY.matcher(kind.name()).find();
     }
 

@@ -33,7 +33,6 @@ class SiteUpgradeTest {
                 .replaceAll("( +)readinessProbe:", "$1lifecycle: {preStop: {exec: {command: [sleep, '5']}}}\n$0"));
         site.awaitComplete();
         site.cluster().useDistribution(Distribution.DIRECTORY);
-        site.cluster().addFlag("--edge-failover");
     }
 
     @Test

@@ -40,7 +40,7 @@ final class Traffic implements AutoCloseable {
         this.lab = lab;
         this.site = site;
         this.hosts = hosts;
-        site.retry("apply", "-f", RESOURCES.resolve("traffic.yaml").toString());
+        site.apply(Site.resource("traffic/traffic.yaml"));
         for (String daemonSet : List.of("daemonset/echo", "daemonset/client")) {
             Await.until(
                     daemonSet,

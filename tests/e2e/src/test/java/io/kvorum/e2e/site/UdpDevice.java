@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** A device that keeps sending datagrams from fixed ports to a load balancer port and a node port of one node. */
 public final class UdpDevice implements AutoCloseable {
@@ -39,12 +40,19 @@ public final class UdpDevice implements AutoCloseable {
 
     private final Lab lab;
     private final String host;
+    private final Supplier<String> address;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final DatagramSocket socket;
 
     public UdpDevice(Lab lab, String host) {
+        this(lab, host, () -> lab.address(host));
+    }
+
+    /** @param address one of the host's addresses */
+    public UdpDevice(Lab lab, String host, Supplier<String> address) {
         this.lab = lab;
         this.host = host;
+        this.address = address;
         try {
             socket = new DatagramSocket(new InetSocketAddress(lab.testerAddress(), 0));
         } catch (IOException e) {
@@ -67,7 +75,7 @@ public final class UdpDevice implements AutoCloseable {
     private void send() {
         for (int port : PORTS) {
             try {
-                socket.send(new DatagramPacket(new byte[1], 1, new InetSocketAddress(lab.address(host), port)));
+                socket.send(new DatagramPacket(new byte[1], 1, new InetSocketAddress(address.get(), port)));
             } catch (IOException _) {
                 // The host is off.
             }

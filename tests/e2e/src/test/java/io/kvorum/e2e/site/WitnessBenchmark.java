@@ -40,7 +40,6 @@ class WitnessBenchmark {
 
     @Test
     void measure() throws IOException {
-        cluster.addFlag("--edge-failover");
         cluster.form(SERVERS);
         start(WITNESS);
         site.deploy();

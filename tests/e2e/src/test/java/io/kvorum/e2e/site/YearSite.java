@@ -93,8 +93,10 @@ final class YearSite implements FaultSource, AutoCloseable {
     private void install(String host) {
         depot.install(host, releases);
         hardened.configure(host);
+        site.registry().configure(host);
         // A device sends to a node port, which the hardened settings restrict to loopback.
         site.run(host, """
+            sed -i /^edge-failover:/d /etc/rancher/k3s/config.yaml
             cat >/etc/rancher/k3s/config.yaml.d/site.yaml <<END
             backup-target: [peers, /mnt/usb]
             backup-restore-replaced: true

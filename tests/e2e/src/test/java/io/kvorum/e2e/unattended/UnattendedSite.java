@@ -1,6 +1,7 @@
 package io.kvorum.e2e.unattended;
 
 import io.kvorum.e2e.fixture.Await;
+import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.Shell;
 import io.kvorum.e2e.fixture.SystemdHosts;
@@ -50,13 +51,13 @@ public final class UnattendedSite {
             bootstrap-expect: 3
             replace-server-after: %ds
             upgrade-health-period: 15s
-            edge-failover: true
             END
             """.formatted(TOKEN, virtualIp, REPLACE_AFTER.toSeconds()));
         installWithoutConfiguration(host, releases);
     }
 
     public void installWithoutConfiguration(String host, ReleaseServer releases) {
+        Distribution.provideImages(lab, host);
         try {
             hosts.provideUnpacked(host);
         } catch (IOException e) {

@@ -128,19 +128,20 @@ final class UnattendedSiteTest {
         assertThat(site.failuresDuring(() -> time(
                         "k3s site set",
                         () -> System.out.println(site.run(
-                                "k3s site set site-name=shop-17 backup-target=peers,/mnt/usb backup-disable-schedule=true edge-failover=false notify-url="
+                                "k3s site set site-name=shop-17 backup-target=peers,/mnt/usb backup-disable-schedule=true replace-server-after=1h notify-url="
                                         + receiver.url() + "secret")))))
                 .isEmpty();
 
         for (String host : site.servers) {
             assertThat(hosts.root(host, "k3s site get"))
                     .containsPattern("site-name +site +shop-17")
-                    .containsPattern("edge-failover +local +true")
+                    .containsPattern(
+                            "replace-server-after +local +%ds".formatted(UnattendedSite.REPLACE_AFTER.toSeconds()))
                     .doesNotContain("/secret");
         }
         assertThat(site.run("etcdctl get --prefix /kvorum/site; kubectl get nodes -o yaml; journalctl -u k3s"))
                 .doesNotContain("/secret");
-        assertThat(site.attempt("h1", "k3s site set edge-failover=").exitCode())
+        assertThat(site.attempt("h1", "k3s site set replace-server-after=").exitCode())
                 .as("a change that every server overrides")
                 .isOne();
         site.await("h2", "k3s site list /mnt/usb | awk '{ print $1, $2, $4 }'", "shop-17 healthy 3/3");

@@ -3,6 +3,7 @@ package io.kvorum.e2e.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.e2e.fixture.Await;
+import io.kvorum.e2e.fixture.Distribution;
 import io.kvorum.e2e.fixture.Lab;
 import io.kvorum.e2e.fixture.ScriptedCluster;
 import io.kvorum.e2e.fixture.Shell;
@@ -73,7 +74,10 @@ final class GuestSite extends ScriptedCluster {
         commands.put(host, command);
         boot(host);
         on(host, preparation);
-        on(host, "mkdir -p %1$s/agent/images; ln -s %2$s %1$s/agent/images/".formatted(DATA, image));
+        on(
+                host,
+                "mkdir -p %1$s/agent/images; ln -s %2$s %3$s %4$s %1$s/agent/images/"
+                        .formatted(DATA, image, Distribution.testImage("busybox"), Distribution.testImage("nginx")));
         writeStartScript(host);
         startKvorum(host);
     }

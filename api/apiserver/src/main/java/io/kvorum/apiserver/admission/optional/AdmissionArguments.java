@@ -105,6 +105,10 @@ public final class AdmissionArguments {
                 usersIfValid(VALIDATING, arguments));
     }
 
+    public static boolean alwaysPullsImages(ArgumentValues arguments) {
+        return enabled(arguments).contains("AlwaysPullImages");
+    }
+
     private static WebhookUsers usersIfValid(String plugin, ArgumentValues arguments) {
         try {
             return users(plugin, arguments);

@@ -17,8 +17,9 @@ final class AlwaysPullImages implements AdmissionPlugin {
     private static final String ALWAYS = "Always";
     // The packaged components need the bundled builds of these images, which a pull would replace.
     private static final String HELM_IMAGE = "rancher/klipper-helm:";
+    /** Traefik, and the storage helper of Kvorum and of K3s's ConfigMap. */
     private static final List<String> SYSTEM_IMAGES =
-            List.of("docker.io/library/traefik:", "rancher/mirrored-library-busybox:");
+            List.of("docker.io/library/traefik:", "rancher/k3s:", "rancher/mirrored-library-busybox:");
 
     @Override
     public void change(AdmissionRequest request) {

@@ -4,6 +4,7 @@ import io.kvorum.status.doctor.facts.Facts;
 import io.kvorum.status.doctor.facts.LocalNode;
 import io.kvorum.status.doctor.facts.NodeContents;
 import io.kvorum.status.doctor.facts.Peer;
+import io.kvorum.status.rule.FlagDifference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -84,6 +85,8 @@ record NodeCheck(Facts facts) {
 
     private boolean usesEdgeFailover() {
         LocalNode.Server server = facts.local().server();
-        return server != null && "true".equals(server.profile().flags().get("edge-failover"));
+        return server != null
+                && facts.peers().stream().anyMatch(Peer::isServer)
+                && "true".equals(server.profile().flags().get(FlagDifference.ADVISORY + "edge-failover"));
     }
 }

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.TaintBuilder;
 import io.fabric8.kubernetes.api.model.Toleration;
+import io.kvorum.client.failover.FailoverRules;
 import io.kvorum.client.objects.Tolerations;
 import io.kvorum.client.volume.PodClaims;
 import io.kvorum.status.doctor.facts.NodeContents;
@@ -18,9 +19,8 @@ import java.util.stream.Collectors;
 /** Describes what the loss of a node means for its pods and volumes. Immutable. */
 record NodeLoss(NodeContents contents, boolean hasQuorum, boolean usesEdgeFailover) {
     private static final int MAX_NAMES = 10;
-    private static final long DEFAULT_TOLERATION_SECONDS = 300;
     private static final Taint UNREACHABLE = new TaintBuilder()
-            .withKey("node.kubernetes.io/unreachable")
+            .withKey(FailoverRules.UNREACHABLE)
             .withEffect("NoExecute")
             .build();
 
@@ -52,6 +52,12 @@ record NodeLoss(NodeContents contents, boolean hasQuorum, boolean usesEdgeFailov
                 .anyMatch(claim -> contents.claims().contains(claim.namespace() + "/" + claim.name()))) {
             return Optional.of("Pods that cannot move without that data");
         }
+        if (!controller.equals("DaemonSet")
+                && !controller.equals("Node")
+                && pod.getMetadata().getDeletionTimestamp() == null
+                && contents.rules().reasonToHold(pod, FailoverRules.UNREACHABLE).isPresent()) {
+            return Optional.of("Pods with a hostPath or an unfenced volume, which by default wait for the node");
+        }
         return switch (controller) {
             case "DaemonSet", "Node" -> Optional.empty();
             case "" -> Optional.of("Pods that no controller replaces");
@@ -77,7 +83,7 @@ record NodeLoss(NodeContents contents, boolean hasQuorum, boolean usesEdgeFailov
             return "tolerate the failure and do not move";
         }
         long seconds = toleration == null ? 0 : toleration.getTolerationSeconds();
-        return usesEdgeFailover && seconds == DEFAULT_TOLERATION_SECONDS
+        return usesEdgeFailover && contents.rules().isEvictedEarly(pod)
                 ? "move within seconds of the node becoming NotReady"
                 : "move %d s after the node becomes NotReady".formatted(seconds);
     }

@@ -143,6 +143,9 @@ record StatusProblems(String self, Fact<List<HealthProblem>> problems, List<Heal
     }
 
     private static String inspect(WorkloadName workload) {
+        if (workload.kind().equals(WorkloadName.STATIC_POD)) {
+            return "kubectl -n %s get pods -o wide".formatted(FixCommands.quote(workload.namespace()));
+        }
         return "kubectl -n %1$s describe %2$s; kubectl -n %1$s get events --field-selector type=Warning"
                 .formatted(
                         FixCommands.quote(workload.namespace()),

@@ -1,15 +1,20 @@
 package io.kvorum.status.doctor.probe;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.storage.CSIDriver;
 import io.kvorum.client.Json;
 import io.kvorum.client.ListWatch;
+import io.kvorum.client.failover.FailoverRules;
 import io.kvorum.client.volume.VolumeMatch;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.status.doctor.facts.NodeContents;
 import java.io.IOException;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,6 +25,13 @@ record NodeContentsProbe(ClusterClient api, URI server, JsonNode nodeList) {
     Map<String, NodeContents> read(List<String> names) throws IOException {
         List<Node> nodes = items(nodeList, Node.class);
         List<PersistentVolume> volumes = list("persistentvolumes", "", PersistentVolume.class);
+        List<HasMetadata> objects = new ArrayList<>(nodes);
+        objects.addAll(volumes);
+        objects.addAll(list("persistentvolumeclaims", "", PersistentVolumeClaim.class));
+        objects.addAll(items(
+                api.read(server, "/apis/storage.k8s.io/v1/csidrivers?resourceVersion=0", JsonNode.class),
+                CSIDriver.class));
+        FailoverRules rules = FailoverRules.of(objects);
         Map<String, NodeContents> contents = new TreeMap<>();
         for (String name : names) {
             List<String> claims = volumes.stream()
@@ -29,7 +41,7 @@ record NodeContentsProbe(ClusterClient api, URI server, JsonNode nodeList) {
                     .sorted()
                     .toList();
             String selector = "status.phase!=Succeeded,status.phase!=Failed,spec.nodeName=" + name;
-            contents.put(name, new NodeContents(list("pods", selector, Pod.class), claims));
+            contents.put(name, new NodeContents(list("pods", selector, Pod.class), claims, rules));
         }
         return contents;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.Json;
+import io.kvorum.client.failover.FailoverRules;
 import io.kvorum.model.health.HealthProblem.Severity;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.status.StatusJson;
@@ -198,7 +199,8 @@ class LostHostTest {
                         pod("cache-0", "StatefulSet"),
                         pod("web", "ReplicaSet"),
                         pod("logs", "DaemonSet")),
-                List.of("shop/data-ledger-0"));
+                List.of("shop/data-ledger-0"),
+                FailoverRules.of(List.of()));
     }
 
     private static Pod pod(String name, String controller) {

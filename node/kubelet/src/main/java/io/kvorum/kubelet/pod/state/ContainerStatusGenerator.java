@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountStatus;
+import io.kvorum.client.image.ImageVersion;
 import io.kvorum.kubelet.desired.PodRef;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -109,6 +110,12 @@ public final class ContainerStatusGenerator {
                                 status.getState().getTerminated().getExitCode(), 0));
     }
 
+    /** A copy from another node lacks the tag, which operators compare with the one that they have set. */
+    private static boolean runsCopy(Container container, ObservedContainer observed) {
+        return (ImageVersion.namesCopy(observed.image()) || ImageVersion.isDigest(observed.image()))
+                && observed.definition().equals(ContainerHash.of(container));
+    }
+
     private ContainerStatus current(Container container, boolean init, Optional<ContainerStatus> before) {
         List<ObservedContainer> history = situation.observed().of(container.getName());
         ContainerRecord note = situation.note(container.getName());
@@ -119,7 +126,8 @@ public final class ContainerStatusGenerator {
         ContainerStatusBuilder status = new ContainerStatusBuilder()
                 .withName(container.getName())
                 .withContainerID("containerd://" + latest.id())
-                .withImage(latest.image().isEmpty() ? container.getImage() : latest.image())
+                .withImage(
+                        latest.image().isEmpty() || runsCopy(container, latest) ? container.getImage() : latest.image())
                 .withImageID(latest.imageRef())
                 .withRestartCount(latest.attempt())
                 .withReady(isReady(container, latest, note, init))

@@ -1,0 +1,168 @@
+package io.kvorum.kubelet.mirror;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.client.image.ImagePlan;
+import io.kvorum.client.image.ImageVersion;
+import io.kvorum.client.image.NodeImages;
+import io.kvorum.kubelet.desired.PodSource;
+import io.kvorum.kubelet.image.ImagePulls;
+import io.kvorum.kubelet.image.SiteImages;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** Selects the version of an image that the site has for a workload, and gets it onto this node. Thread-safe. */
+final class CopyFinder implements SiteImages {
+    private static final Duration PLAN_DELAY = Duration.ofSeconds(2);
+
+    /** The revision of a version that only has the image's name. It matches no pod. */
+    private static final String NEVER_RAN = "?";
+
+    /** @param expectsPlans true if a new pod's plan arrives promptly, and may name sources */
+    record Site(PeerImages peers, PullTurns turns, ImageCopier copier, BooleanSupplier expectsPlans) {}
+
+    private final KeptImages kept;
+    private final LocalImages local;
+    private final ImagePulls.SpareImages spare;
+    private final Site site;
+
+    CopyFinder(KeptImages kept, LocalImages local, ImagePulls.SpareImages spare, Site site) {
+        this.kept = kept;
+        this.local = local;
+        this.spare = spare;
+        this.site = site;
+    }
+
+    @Override
+    public boolean requiresRegistry() {
+        return kept.plan().requiresRegistry();
+    }
+
+    @Override
+    public boolean isRollout(Pod pod, String image) {
+        return lastRun(ImagePlan.Key.of(pod, image))
+                .filter(run -> run.revision().equals(ImagePlan.Run.revisionOf(pod)))
+                .isEmpty();
+    }
+
+    @Override
+    public Optional<Copy> find(Pod pod, String image) {
+        ImagePlan.Key key = ImagePlan.Key.of(pod, image);
+        return lastRun(key)
+                .filter(run -> !run.version().isImported() && local.has(key, run.version()))
+                .map(run -> copyOf(pod, key, run));
+    }
+
+    @Override
+    public Optional<Copy> obtain(Pod pod, String image) throws InterruptedException {
+        ImagePlan.Key key = ImagePlan.Key.of(pod, image);
+        if (site.expectsPlans().getAsBoolean()
+                && !PodSource.isFile(pod)
+                && kept.of(key).isEmpty()
+                && NodeImages.imagesOf(pod.getSpec()).contains(image)) {
+            var _ = kept.await(PLAN_DELAY, plan -> KeptImages.wanted(plan, key));
+        }
+        return obtain(key, true).map(run -> copyOf(pod, key, run));
+    }
+
+    /** A rollout asks the registry, as it does upstream, where the tag may have changed. */
+    private static Copy copyOf(Pod pod, ImagePlan.Key key, ImagePlan.Run run) {
+        boolean isImported = run.version().isImported();
+        return new Copy(
+                run.version().reference(key.image()),
+                isImported,
+                run.isTrusted() && (isImported || run.revision().equals(ImagePlan.Run.revisionOf(pod))));
+    }
+
+    /** An imported image that has the name prevails over the one that last ran, because only an import can update it. */
+    Optional<ImagePlan.Run> obtain(ImagePlan.Key key, boolean isForPod) throws InterruptedException {
+        List<ImagePlan.Run> runs = Stream.concat(lastRun(key).stream(), kept.of(key).stream())
+                .distinct()
+                .toList();
+        for (ImagePlan.Run run : runs) {
+            if (!run.version().isImported() && hold(key, run, isForPod)) {
+                return Optional.of(run);
+            }
+        }
+        if (local.hasName(key)) {
+            return Optional.empty();
+        }
+        for (PeerImages.Peer peer : site.peers().ask(sources(key), key, null)) {
+            Holding.Content content = peer.holding().content();
+            if (content != null
+                    && (content.isNamed() || runs.isEmpty())
+                    && site.copier().copy(peer, key, isForPod)) {
+                kept.keep(key, new ImagePlan.Run(content.version(), NEVER_RAN, peer.isTrusted()));
+                return kept.of(key);
+            }
+        }
+        for (ImagePlan.Run run : runs) {
+            if (run.version().isImported() && hold(key, run, isForPod)) {
+                return Optional.of(run);
+            }
+        }
+        return kept.like(key).stream()
+                .filter(run -> local.has(key, run.version()))
+                .map(run -> new ImagePlan.Run(run.version(), NEVER_RAN, true))
+                .findFirst();
+    }
+
+    /** Returns true if this node has the version, if necessary after copying it. */
+    boolean hold(ImagePlan.Key key, ImagePlan.Run run, boolean isForPod) throws InterruptedException {
+        boolean isHere = local.has(key, run.version());
+        List<PeerImages.Peer> peers = isHere ? List.of() : site.peers().ask(sources(key), key, run.version());
+        for (PeerImages.Peer peer : peers) {
+            isHere = isHere || (has(peer, run.version()) && site.copier().copy(peer, key, isForPod));
+        }
+        if (isHere) {
+            kept.keep(key, run);
+        }
+        return isHere;
+    }
+
+    private static boolean has(PeerImages.Peer peer, ImageVersion version) {
+        Holding.Content content = peer.holding().content();
+        return content != null && content.version().equals(version);
+    }
+
+    @Override
+    public void inTurn(ImagePlan.Key key, BooleanSupplier isNeeded, Runnable pull) throws InterruptedException {
+        inTurn(key, isNeeded, true, pull);
+    }
+
+    void inTurn(ImagePlan.Key key, BooleanSupplier isNeeded, boolean isForPod, Runnable pull)
+            throws InterruptedException {
+        site.turns().run(key.image(), () -> site.peers().ask(sources(key), key, null), isNeeded, peers -> {
+            // Only the registry knows which of the peers' versions is the current one.
+            for (PeerImages.Peer peer : peers) {
+                Holding.Content content = peer.holding().content();
+                if (content != null && content.isNamed() && !content.version().isImported()) {
+                    var _ = site.copier().copy(peer, key, isForPod);
+                }
+            }
+            pull.run();
+        });
+    }
+
+    /** Every node has the bundled images, which must not keep it from pulling the real ones. */
+    Optional<ImagePlan.Run> lastRun(ImagePlan.Key key) {
+        Optional<ImagePlan.Run> own = kept.of(key);
+        return KeptImages.wanted(kept.plan(), key)
+                .map(ImagePlan.Wanted::run)
+                .map(run -> run.following(own))
+                .or(() -> own)
+                .filter(run -> !run.version().isImported() || !isBundled(key));
+    }
+
+    boolean isBundled(ImagePlan.Key key) {
+        return spare.has(key.image()) || spare.standInFor(key.image()).isPresent();
+    }
+
+    private List<String> sources(ImagePlan.Key key) {
+        return KeptImages.wanted(kept.plan(), key)
+                .map(ImagePlan.Wanted::sources)
+                .orElse(List.of());
+    }
+}
