@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Decides if the data of a deleted volume is kept for its grace period, and describes the volume for its restore. Pure functions. */
@@ -105,7 +104,7 @@ public final class KeptVolumes {
 
     /** Describes data of which only the {@link VolumeAnnotations#DATA_ORIGIN} is known. */
     public static String describe(String dataOrigin) {
-        ObjectNode object = JsonNodeFactory.instance.objectNode();
+        ObjectNode object = Json.object();
         object.withObject("/metadata/annotations").put(VolumeAnnotations.DATA_ORIGIN, dataOrigin);
         return object.toString();
     }

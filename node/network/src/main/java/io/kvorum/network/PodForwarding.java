@@ -165,18 +165,14 @@ public final class PodForwarding implements AutoCloseable {
     }
 
     private static String masqueradeRules(String clusterCidr, Masquerading masquerading) {
-        return """
-                add table ip %2$s
-                add chain ip %2$s postrouting { type nat hook postrouting priority srcnat; policy accept; }
-                flush chain ip %2$s postrouting
-                add rule ip %2$s postrouting ip saddr %1$s ip daddr %1$s return
-                add rule ip %2$s postrouting ip saddr %1$s ip daddr %3$s return
-                add rule ip %2$s postrouting ip saddr %1$s %4$smasquerade fully-random
-                """.formatted(
-                        clusterCidr,
-                        TABLE,
-                        IpFamily.of(clusterCidr).multicastCidr(),
-                        masquerading == Masquerading.HERE ? "" : "ct status dnat ");
+        String fromPods = "ip saddr " + clusterCidr;
+        return "add table ip %s\n".formatted(TABLE)
+                + PodChains.replace(
+                        "postrouting",
+                        "nat hook postrouting priority srcnat",
+                        "%s ip daddr %s return".formatted(fromPods, clusterCidr),
+                        "%s ip daddr %s return".formatted(fromPods, IpFamily.of(clusterCidr).multicastCidr()),
+                        "%s %smasquerade fully-random".formatted(fromPods, masquerading == Masquerading.HERE ? "" : "ct status dnat "));
     }
 
     @Override

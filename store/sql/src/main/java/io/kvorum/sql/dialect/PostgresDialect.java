@@ -53,6 +53,8 @@ public final class PostgresDialect implements Dialect {
     private static final List<String> LOCK_IF_POOLED =
             List.of("SET TRANSACTION ISOLATION LEVEL READ COMMITTED;", SETTINGS.formatted(true), LOCK);
 
+    private static final String LOCK_SCRIPT_IF_POOLED = String.join("", LOCK_IF_POOLED);
+
     /**
      * Creates kine's table, or migrates a table of an earlier K3s release, which has 32-bit IDs and a locale-specific collation. K3s can
      * also read the migrated table.
@@ -230,11 +232,10 @@ public final class PostgresDialect implements Dialect {
     @Override
     public void beginWriting(Connection connection) throws SQLException {
         connection.setAutoCommit(false);
-        List<String> statements = isPooled ? LOCK_IF_POOLED : List.of(LOCK);
-        try (PreparedStatement statement = connection.prepareStatement(String.join("", statements))) {
+        try (PreparedStatement statement = connection.prepareStatement(isPooled ? LOCK_SCRIPT_IF_POOLED : LOCK)) {
             statement.setLong(1, WRITER);
             boolean ignored = statement.execute();
-            for (int result = 1; result < statements.size(); result++) {
+            for (int result = 1; isPooled && result < LOCK_IF_POOLED.size(); result++) {
                 ignored = statement.getMoreResults();
             }
             ResultSet lock = statement.getResultSet();
