@@ -2,6 +2,7 @@ package io.kvorum.replicatedstorage;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.client.failover.FailoverRules;
 import io.kvorum.client.objects.HostOutage;
 import io.kvorum.client.objects.NodeState;
 import io.kvorum.client.objects.PodState;
@@ -26,13 +27,15 @@ final class CopyFailover {
     private static final Duration ABSENCE = Duration.ofMinutes(1);
 
     private final StorageContext context;
+    private final FailoverRules rules;
     private final RandomGenerator random;
     private final LongSupplier nanoTime;
     private Map<String, Long> sinceNanos = new HashMap<>();
     private Map<String, Long> previousNanos = Map.of();
 
-    CopyFailover(StorageContext context, RandomGenerator random, LongSupplier nanoTime) {
+    CopyFailover(StorageContext context, FailoverRules rules, RandomGenerator random, LongSupplier nanoTime) {
         this.context = context;
+        this.rules = rules;
         this.random = random;
         this.nanoTime = nanoTime;
     }
@@ -60,7 +63,9 @@ final class CopyFailover {
                 replacement == null ? "" : volume.record().peer().map(Copy::id).orElse(""),
                 replacement);
         if (!volume.record().isRecovering()) {
-            byAccess.getOrDefault(false, List.of()).forEach(pod -> evict(pod, volume));
+            byAccess.getOrDefault(false, List.of()).stream()
+                    .filter(pod -> volume.record().copies().stream().noneMatch(copy -> waitsFor(pod, copy)))
+                    .forEach(pod -> evict(pod, volume));
         }
         pods.stream().filter(pod -> isDrained(pod, volume)).forEach(context.api()::deleteNow);
         return placement;
@@ -114,6 +119,14 @@ final class CopyFailover {
         return Boolean.TRUE.equals(node.getSpec().getUnschedulable());
     }
 
+    /** A pod that has other data on the copy's node stays there, and the volume returns when that copy is current again. */
+    private boolean waitsFor(Pod pod, Copy copy) {
+        return copy.node().equals(pod.getSpec().getNodeName())
+                && !PodState.isDeleting(pod)
+                && !PodState.isFinished(pod)
+                && rules.reasonToHold(pod, FailoverRules.UNREACHABLE).isPresent();
+    }
+
     /** The pod cannot write any more, so even a StatefulSet may replace it without its kubelet's confirmation. */
     private void evict(Pod pod, ReplicatedVolume volume) {
         boolean hasStarted = !PodState.phase(pod).equals("Pending");
@@ -154,7 +167,9 @@ final class CopyFailover {
         VolumeRecord record = volume.record();
         Optional<Copy> peer = record.peer()
                 .filter(copy -> !copy.revoked() && volume.report(copy.id()).activity() != Activity.MISSING);
-        if (peer.isPresent() && !isLost(peer.get(), volume, settings)) {
+        if (peer.isPresent()
+                && (pods.stream().anyMatch(pod -> waitsFor(pod, peer.get()))
+                        || !isLost(peer.get(), volume, settings))) {
             return Optional.empty();
         }
         List<String> excluded = Stream.concat(Stream.of(record.owner()), peer.stream())

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
+import io.kvorum.client.failover.FailoverRules;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.objects.HostOutage;
 import io.kvorum.client.objects.NodeState;
@@ -44,7 +45,12 @@ public final class ReplicatedStorage implements AutoCloseable {
     private final ControlLoop publishing;
 
     public ReplicatedStorage(
-            KubernetesClient client, Informers informers, String host, RandomGenerator random, InstantSource clock) {
+            KubernetesClient client,
+            Informers informers,
+            FailoverRules rules,
+            String host,
+            RandomGenerator random,
+            InstantSource clock) {
         var api = new ObjectApi(client);
         var shared =
                 StorageContext.of(api, new EventRecorder(api, ReplicatedVolume.PROVISIONER, host, clock), informers);
@@ -54,7 +60,8 @@ public final class ReplicatedStorage implements AutoCloseable {
         specs = new ControlLoop(
                 "replicated-volumes",
                 1,
-                new SpecReconciler(shared, () -> new CopyFailover(shared, random, System::nanoTime), clock)::reconcile);
+                new SpecReconciler(shared, () -> new CopyFailover(shared, rules, random, System::nanoTime), clock)
+                        ::reconcile);
         migrations = new ControlLoop("replicated-migrations", 1, new ClaimMigration(shared, clock)::reconcile);
         publishing = new ControlLoop("replicated-nodes", 1, key -> {
             if (key.equals(CLASS)) {

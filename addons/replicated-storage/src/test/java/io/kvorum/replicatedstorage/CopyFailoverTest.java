@@ -11,6 +11,7 @@ import io.kvorum.client.Clients;
 import io.kvorum.client.MemoryApi;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.event.EventRecorder;
+import io.kvorum.client.failover.FailoverRules;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.replication.Copy;
 import io.kvorum.replication.CopyReport;
@@ -39,7 +40,8 @@ class CopyFailoverTest {
     private final StorageContext context =
             StorageContext.of(api, new EventRecorder(api, "test", "test", InstantSource.system()), informers);
     private final AtomicLong nanos = new AtomicLong();
-    private final CopyFailover failover = new CopyFailover(context, new Random(1), nanos::get);
+    private final CopyFailover failover =
+            new CopyFailover(context, FailoverRules.of(informers), new Random(1), nanos::get);
 
     @BeforeEach
     void addNodes() throws InterruptedException {
@@ -144,6 +146,30 @@ class CopyFailoverTest {
         assertThat(api.client().pods().inNamespace("default").list().getItems())
                 .extracting(pod -> pod.getMetadata().getName())
                 .containsOnly("bare", "serving");
+    }
+
+    @Test
+    void aPodWithAHostPathStaysAndTheVolumeReturnsToIt() {
+        Pod pod = new PodBuilder(pod("till", "down", true))
+                .editSpec()
+                .addNewVolume()
+                .withName("logs")
+                .withNewHostPath("/srv/till", "")
+                .endVolume()
+                .addNewContainer()
+                .addNewVolumeMount()
+                .withName("logs")
+                .endVolumeMount()
+                .endContainer()
+                .endSpec()
+                .build();
+        after(0, volume("a", "down", Copy.State.STALE), pod);
+
+        assertThat(after(600, volume("a", "down", Copy.State.STALE), pod).replacement())
+                .isNull();
+        assertThat(api.client().pods().inNamespace("default").list().getItems()).hasSize(1);
+        assertThat(after(1, volume("a", "down", Copy.State.CURRENT), pod).podNode())
+                .isEqualTo("down");
     }
 
     @ParameterizedTest

@@ -12,6 +12,7 @@ import io.kvorum.client.MemoryApi;
 import io.kvorum.client.ObjectApi;
 import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
+import io.kvorum.client.failover.FailoverRules;
 import io.kvorum.client.informer.Informers;
 import io.kvorum.client.volume.KeptVolumes;
 import io.kvorum.replication.Copy;
@@ -71,7 +72,10 @@ class SpecReconcilerTest {
         api.update(claim);
         assertThat(informers.start(Duration.ofSeconds(30))).isTrue();
 
-        new SpecReconciler(context, () -> new CopyFailover(context, new Random(1), () -> 0), InstantSource.system())
+        new SpecReconciler(
+                        context,
+                        () -> new CopyFailover(context, FailoverRules.of(List.of()), new Random(1), () -> 0),
+                        InstantSource.system())
                 .reconcile(VOLUME);
 
         PersistentVolume following = api.find(PersistentVolume.class, VOLUME).orElseThrow();

@@ -32,7 +32,7 @@ public enum FailoverProfile {
     }
 
     /** See {@link ControllersConfig.Tuning}. */
-    Set<Long> heldTolerationSeconds(Map<String, String> apiServerArguments) {
+    public Set<Long> heldTolerationSeconds(Map<String, String> apiServerArguments) {
         NodeTolerationDefaults defaults = ApiSettings.tolerations(ArgumentValues.ofApiServer(apiServerArguments));
         return this == OFF
                 ? Set.of()

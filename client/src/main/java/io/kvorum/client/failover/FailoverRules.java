@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /**
  * Decides which pods stay with a failed node. The results depend only on the pod and on the objects that it reads. Thread-safe.
  *
- * @param defaultSeconds the tolerations that the cluster gives to pods without one, besides upstream's
+ * @param defaultSeconds the tolerations that the cluster gives to pods without one; empty if they expire for every pod, as upstream
  */
 public record FailoverRules(Lookup objects, Supplier<List<Node>> nodes, Set<Long> defaultSeconds) {
     public static final String UNREACHABLE = "node.kubernetes.io/unreachable";
@@ -51,7 +51,7 @@ public record FailoverRules(Lookup objects, Supplier<List<Node>> nodes, Set<Long
     }
 
     public FailoverRules(Lookup objects, Supplier<List<Node>> nodes) {
-        this(objects, nodes, Set.of());
+        this(objects, nodes, Set.of(UPSTREAM_SECONDS));
     }
 
     /** Call it before the informers start. */
@@ -113,7 +113,7 @@ public record FailoverRules(Lookup objects, Supplier<List<Node>> nodes, Set<Long
             return reason(Kind.PINNED, "its nodeName, node selector or affinity allows no other node");
         }
         if (storage.hasReplicatedVolume()) {
-            return Optional.empty(); // The volume's controller deletes the pod.
+            return reasonToHold(pod, UNREACHABLE); // Otherwise the volume's controller deletes the pod.
         }
         return ofVolume.or(() -> controller.equals("StatefulSet")
                 ? reason(Kind.STATEFUL_SET, "its StatefulSet waits until the node confirms that the pod has stopped")
@@ -127,11 +127,10 @@ public record FailoverRules(Lookup objects, Supplier<List<Node>> nodes, Set<Long
 
     /** Returns the reason why the pod should outlast its default toleration of a failed node's taint. */
     public Optional<StayReason> reasonToHold(Pod pod, String taint) {
-        PodStorage storage = storageOf(pod);
-        return storage.reasons().stream()
+        return storageOf(pod).reasons().stream()
                 .filter(reason -> reason.kind().endangersData())
                 .findFirst()
-                .filter(_ -> !hasOwnLimit(pod, taint) && !storage.hasReplicatedVolume());
+                .filter(_ -> !defaultSeconds.isEmpty() && !hasOwnLimit(pod, taint));
     }
 
     /**

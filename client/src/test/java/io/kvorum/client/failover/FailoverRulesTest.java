@@ -131,6 +131,16 @@ class FailoverRulesTest {
     }
 
     @Test
+    void hostPathKeepsAPodWithAReplicatedVolumeUnlessTolerationsExpire() {
+        bind("data", "local: {path: /data}", "ReadWriteOnce", "kvorum.io/replicated");
+        Pod pod = pod("StatefulSet", CLAIM + "}, {name: logs, " + HOST_PATH);
+        pod.getSpec().getContainers().getFirst().getVolumeMounts().getFirst().setName("logs");
+
+        assertThat(kind(pod)).isEqualTo(Kind.HOST_PATH);
+        assertThat(rules().withDefaultSeconds(Set.of()).reasonToStay(pod)).isEmpty();
+    }
+
+    @Test
     void podThatNoOtherNodeMatchesStays() {
         Pod pod = pod("ReplicaSet", "emptyDir: {}");
         pod.getSpec().getNodeSelector().put("os", "linux");

@@ -171,8 +171,10 @@ public final class PodForwarding implements AutoCloseable {
                         "postrouting",
                         "nat hook postrouting priority srcnat",
                         "%s ip daddr %s return".formatted(fromPods, clusterCidr),
-                        "%s ip daddr %s return".formatted(fromPods, IpFamily.of(clusterCidr).multicastCidr()),
-                        "%s %smasquerade fully-random".formatted(fromPods, masquerading == Masquerading.HERE ? "" : "ct status dnat "));
+                        "%s ip daddr %s return"
+                                .formatted(fromPods, IpFamily.of(clusterCidr).multicastCidr()),
+                        "%s %smasquerade fully-random"
+                                .formatted(fromPods, masquerading == Masquerading.HERE ? "" : "ct status dnat "));
     }
 
     @Override

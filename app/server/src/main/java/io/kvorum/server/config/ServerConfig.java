@@ -4,6 +4,8 @@ import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.kvorum.backups.BackupSettings;
 import io.kvorum.certificates.Certificates;
 import io.kvorum.certificates.TokenFiles;
+import io.kvorum.client.failover.FailoverRules;
+import io.kvorum.client.informer.Informers;
 import io.kvorum.controlplane.ClusterNetwork;
 import io.kvorum.controlplane.ControlPlaneSettings;
 import io.kvorum.controlplane.FailoverProfile;
@@ -335,6 +337,12 @@ public record ServerConfig(
                         controllerArguments,
                         schedulerArguments,
                         !cluster.hasCloudController() && disabled.contains(ServiceLoadBalancer.NAME)));
+    }
+
+    /** Call it before the informers start. */
+    public FailoverRules failoverRules(Informers informers) {
+        return FailoverRules.of(informers)
+                .withDefaultSeconds(cluster.failOver().heldTolerationSeconds(apiserverArguments));
     }
 
     private boolean isVirtualAddress(IpNetwork address) {

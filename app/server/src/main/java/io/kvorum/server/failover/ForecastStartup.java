@@ -23,7 +23,12 @@ public record ForecastStartup(
     public void begin(ShutdownStack running, KubernetesClient client, Informers informers) {
         Informer<Node> nodes = informers.of(Node.class);
         var forecaster = new Forecaster(
-                new ObjectApi(client), informers, status.workloads(), () -> isFailoverFast(nodes.all()), clock);
+                new ObjectApi(client),
+                informers,
+                config.failoverRules(informers),
+                status.workloads(),
+                () -> isFailoverFast(nodes.all()),
+                clock);
         running.started("failover forecast", forecaster).start();
     }
 

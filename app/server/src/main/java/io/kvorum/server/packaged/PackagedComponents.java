@@ -55,7 +55,9 @@ public final class PackagedComponents {
         }
         // Existing volumes need the controllers for their failover. Whoever disables local-storage expects no
         // StorageClass.
-        tasks.started(ReplicatedStorage.NAME, new ReplicatedStorage(client, informers, host, new SecureRandom(), clock))
+        var storage = new ReplicatedStorage(
+                client, informers, config.failoverRules(informers), host, new SecureRandom(), clock);
+        tasks.started(ReplicatedStorage.NAME, storage)
                 .start(isWanted(ReplicatedStorage.NAME) && isWanted(LocalStorage.NAME));
         if (isWanted(ServiceLoadBalancer.NAME)) {
             tasks.started(ServiceLoadBalancer.NAME, new ServiceLoadBalancer(client, informers, offer(), host, clock))

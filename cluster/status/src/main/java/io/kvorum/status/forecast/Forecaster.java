@@ -68,6 +68,7 @@ public final class Forecaster implements AutoCloseable {
     public Forecaster(
             ObjectApi api,
             Informers informers,
+            FailoverRules rules,
             Callable<WorkloadObjects> workloads,
             BooleanSupplier isFailoverFast,
             InstantSource clock) {
@@ -77,7 +78,7 @@ public final class Forecaster implements AutoCloseable {
         this.isFailoverFast = isFailoverFast;
         this.clock = clock;
         this.cluster = WhatIf.reader(informers);
-        this.rules = FailoverRules.of(informers);
+        this.rules = rules;
         this.nodes = informers.of(Node.class).onChange((_, _) -> changed());
         this.pods = informers.of(Pod.class).onChange((_, _) -> changed());
         informers.of(PersistentVolume.class).onChange((_, _) -> changed());

@@ -10,16 +10,12 @@ import java.util.Optional;
 /**
  * Keeps a pod on its failed node if a replacement would endanger its data, until the node returns, is deleted or is out of service.
  * Thread-safe.
- *
- * @param rules without default tolerations for upstream's behaviour, which keeps no pod
  */
 public record DataHolds(FailoverRules rules) {
     /** Returns the reason why the taint does not evict the pod. */
     Optional<StayReason> reason(Pod pod, Node node, String taint) {
         boolean isFailure = NodeTaints.UNREACHABLE.equals(taint) || NodeTaints.NOT_READY.equals(taint);
-        return isFailure && !rules.defaultSeconds().isEmpty() && !NodeState.isOutOfService(node)
-                ? rules.reasonToHold(pod, taint)
-                : Optional.empty();
+        return isFailure && !NodeState.isOutOfService(node) ? rules.reasonToHold(pod, taint) : Optional.empty();
     }
 
     /** Returns the message for a pod whose volume makes it wait for its node. */
