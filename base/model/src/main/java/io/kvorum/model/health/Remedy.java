@@ -75,7 +75,7 @@ record Remedy(String action, String check, String command) {
                 new Remedy("Read the server's log, and check its CPU load and memory.", "workloads", log("-n 50"));
             case WORKLOAD_UNAVAILABLE ->
                 new Remedy(
-                        "If the pod's node is down, start it, or restore its local volumes on another node with `k3s backup restore --node NODE`. Otherwise, read the pod's events and logs; `k3s doctor` prints the commands.",
+                        "If the pod's node is down, start it. If that node is lost, mark it out of service, and restore any local volumes with `k3s backup restore --node NODE`. Otherwise, read the pod's events and logs; `k3s doctor` prints the commands.",
                         "workloads",
                         "kubectl get deployments,statefulsets,daemonsets -A");
             case WORKLOAD_AT_RISK ->
