@@ -13,12 +13,13 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.json.JsonMapper;
 
-/** Tests that an application survives the loss of one server and then of the quorum, and that a receiver is notified. */
+/** Tests that an application survives the loss of its registry, of one server and then of the quorum, and that a receiver is notified. */
 @Order(2)
 class SiteAvailabilityTest {
     @RegisterExtension
-    private final Lab lab = new Lab("avail", "10.183.0", 3);
+    private final Lab lab = new Lab("avail", "10.183.0", Site.LAB_HOSTS).withoutImages();
 
     private final Site site = new Site(lab);
     private final ServerCluster cluster = site.cluster();
@@ -27,11 +28,14 @@ class SiteAvailabilityTest {
     void applicationSurvivesTheLossOfServersAndTheLossIsNotified() throws IOException {
         try (var receiver = new Receiver(lab)) {
             cluster.addFlag(receiver.flag());
+            site.startRegistry();
             site.startServers();
             freshClusterHasNoWarningEvents();
-            site.deploy();
+            site.deploy(manifest -> manifest.replaceAll("( +)image: .*", "$0\n$1imagePullPolicy: Always"));
             site.awaitComplete();
             testNotificationArrives(receiver);
+            onlyTheStatefulSetIsAtRisk();
+            site.registry().setAway(true);
             lostHostsPodsMoveAndTheLossIsNotified(receiver);
 
             String survivor = site.hostsOf("single").stream()
@@ -63,6 +67,14 @@ class SiteAvailabilityTest {
 
         assertThat(receiver.notifications())
                 .anyMatch(notification -> notification.event().equals("test"));
+    }
+
+    private void onlyTheStatefulSetIsAtRisk() {
+        await("the copies of the images", () -> JsonMapper.shared()
+                .readTree(site.retry("get", "--raw", "/v1-k3s/status"))
+                .at("/failover/atRisk")
+                .findValuesAsString("workload")
+                .equals(List.of("StatefulSet/default/ledger")));
     }
 
     /** Without edge failover, the pods would move after more than {@link Site#LIMIT}. */
