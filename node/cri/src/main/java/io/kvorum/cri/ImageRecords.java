@@ -9,6 +9,7 @@ import io.kvorum.cri.containerd.ImagesGrpc;
 import io.kvorum.cri.containerd.ImagesProto.GetImageRequest;
 import io.kvorum.cri.containerd.ImagesProto.ImageRecord;
 import io.kvorum.cri.containerd.ImagesProto.ListImagesRequest;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,9 +35,20 @@ public final class ImageRecords {
      * @throws CriException if containerd does not respond
      */
     public Optional<Target> find(String name) {
+        return get(name).map(ImageRecords::targetOf);
+    }
+
+    /** Returns the time of the last pull or import under this full name. */
+    public Optional<Instant> updateTime(String name) {
+        return get(name)
+                .map(ImageRecord::getUpdatedAt)
+                .map(time -> Instant.ofEpochSecond(time.getSeconds(), time.getNanos()));
+    }
+
+    private Optional<ImageRecord> get(String name) {
         try {
             var request = GetImageRequest.newBuilder().setName(name).build();
-            return Optional.of(targetOf(ContainerdCalls.to(images).get(request).getImage()));
+            return Optional.of(ContainerdCalls.to(images).get(request).getImage());
         } catch (StatusRuntimeException failure) {
             if (failure.getStatus().getCode() == Status.Code.NOT_FOUND) {
                 return Optional.empty();

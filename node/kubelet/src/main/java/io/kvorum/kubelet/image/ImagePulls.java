@@ -31,6 +31,7 @@ public final class ImagePulls {
 
     private static final String ALWAYS = "Always";
     private static final String NEVER = "Never";
+    private static final String PRESENT = "Container image \"%s\" already present on machine";
 
     private record Request(String podUid, String container, String image) {}
 
@@ -188,15 +189,17 @@ public final class ImagePulls {
         Optional<Image> present = named.filter(there -> mayUse(pod, image, there));
         String policy = policyOf(container);
         boolean isRefreshed = policy.equals(ALWAYS) || (!policy.equals(NEVER) && isUpgradeImage(image));
-        Optional<String> ready = isRefreshed
+        boolean mayBeOutdated = present.filter(there -> site.mayHaveLaterImport(pod, image, there.getId()))
+                .filter(ImagePulls::isImported)
+                .isPresent();
+        Optional<String> ready = isRefreshed || mayBeOutdated
                 ? Optional.empty()
                 : present.map(_ -> image)
                         .or(() -> site.find(pod, image)
                                 .filter(SiteImages.Copy::isSettled)
                                 .map(SiteImages.Copy::reference));
         if (ready.isPresent()) {
-            return ImagePullResult.Ready.of(
-                    "Container image \"%s\" already present on machine".formatted(image), ready.get());
+            return ImagePullResult.Ready.of(PRESENT.formatted(image), ready.get());
         }
         if (named.isEmpty() && (policy.equals(NEVER) || standIns.isPullPaused(image))) {
             Optional<ImagePullResult.Ready> standIn =
@@ -206,7 +209,7 @@ public final class ImagePulls {
             }
         }
         pulls.put(request, new Pull.Running(failures));
-        if (!policy.equals(NEVER)) {
+        if (isRefreshed || (!policy.equals(NEVER) && present.isEmpty())) {
             whenDone.began("Pulling image \"" + image + "\"");
         }
         var attempt = new Attempt(pod, container, request, present, failures);
@@ -227,6 +230,10 @@ public final class ImagePulls {
     /** Any pod can give this bundled image any tag, so a tag that is present may still have an outdated script. */
     private static boolean isUpgradeImage(String image) {
         return image.matches("(docker\\.io/)?rancher/k3s-upgrade:[^@]+");
+    }
+
+    private static boolean isImported(Image image) {
+        return image.getRepoDigestsCount() == 0;
     }
 
     private boolean mayUse(Pod pod, String name, Image image) {
@@ -283,6 +290,11 @@ public final class ImagePulls {
             }
             if (present.isEmpty() && mayCopy()) {
                 copy = site.obtain(pod, image);
+            } else if (isImportedHere() && mayCopy()) {
+                copy = site.laterImport(pod, image);
+                if (copy.isEmpty() && !isAlways()) {
+                    return done(PRESENT);
+                }
             }
             if (copy.isPresent()
                     && (policy.equals(NEVER) || (!isAlways() && copy.get().isSettled()))) {
@@ -304,7 +316,7 @@ public final class ImagePulls {
         }
 
         private boolean isImportedHere() {
-            return present.filter(there -> there.getRepoDigestsCount() == 0).isPresent();
+            return present.filter(ImagePulls::isImported).isPresent();
         }
 
         private boolean isAlways() {
@@ -349,7 +361,7 @@ public final class ImagePulls {
 
         private Pull afterFailure(String reason, PullFailure kind) throws InterruptedException {
             // No registry knows an imported image, so its refusal means nothing.
-            if (isImportedHere()) {
+            if (isImportedHere() && copy.isEmpty()) {
                 return done("The registry of image \"%s\" is unavailable; using the image imported on this node");
             }
             // Import from the archives only as a fallback: a user who removed the image may want the registry's

@@ -27,6 +27,16 @@ public interface SiteImages {
         return false;
     }
 
+    /** Returns false if {@link #laterImport} need not be called for this node's import with the ID. Asks no other node. */
+    default boolean mayHaveLaterImport(Pod pod, String image, String id) {
+        return false;
+    }
+
+    /** Returns another image that a trusted node has imported after this one, under the same name, and copies it if necessary. */
+    default Optional<Copy> laterImport(Pod pod, String image) throws InterruptedException {
+        return Optional.empty();
+    }
+
     /** Returns the version that the pod's workload last ran, if it is here and came from a registry. Asks no other node. */
     default Optional<Copy> find(Pod pod, String image) {
         return Optional.empty();

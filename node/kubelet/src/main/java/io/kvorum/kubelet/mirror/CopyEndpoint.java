@@ -51,7 +51,10 @@ final class CopyEndpoint implements Endpoint {
         Optional<Holding.Content> content = version.isPresent() ? local.describe(key, version.get()) : anyVersion(key);
         String blob = query.first("blob").orElse("");
         if (exchange.path().equals(HOLDING)) {
-            ServerJson.respond(exchange, 200, new Holding(content.orElse(null), turn));
+            ServerJson.respond(
+                    exchange,
+                    200,
+                    new Holding(content.map(found -> dated(found, key)).orElse(null), turn));
         } else if (content.isPresent()
                 && local.blobsOf(content.get().target()).contains(blob)
                 && Files.exists(blobs.file(blob))) {
@@ -60,6 +63,11 @@ final class CopyEndpoint implements Endpoint {
         } else {
             ServerJson.respondWithText(exchange, 404, "this node does not have that part of the image");
         }
+    }
+
+    private Holding.Content dated(Holding.Content content, ImagePlan.Key key) {
+        return content.importedAt(
+                content.importMillis() > 0 ? content.importMillis() : kept.importMillis(key, content.version()));
     }
 
     private Optional<Holding.Content> anyVersion(ImagePlan.Key key) {

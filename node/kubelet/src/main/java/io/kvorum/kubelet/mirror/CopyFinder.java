@@ -8,6 +8,7 @@ import io.kvorum.kubelet.desired.PodSource;
 import io.kvorum.kubelet.image.ImagePulls;
 import io.kvorum.kubelet.image.SiteImages;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -45,6 +46,30 @@ final class CopyFinder implements SiteImages {
         return lastRun(ImagePlan.Key.of(pod, image))
                 .filter(run -> run.revision().equals(ImagePlan.Run.revisionOf(pod)))
                 .isEmpty();
+    }
+
+    @Override
+    public boolean mayHaveLaterImport(Pod pod, String image, String id) {
+        return lastRun(ImagePlan.Key.of(pod, image))
+                .filter(run -> run.version().isImported())
+                .filter(run -> !run.version().digest().equals(id) || isRollout(pod, image))
+                .isPresent();
+    }
+
+    @Override
+    public Optional<Copy> laterImport(Pod pod, String image) throws InterruptedException {
+        ImagePlan.Key key = ImagePlan.Key.of(pod, image);
+        Optional<Holding.Content> own = local.describe(key).filter(content -> content.importMillis() > 0);
+        if (own.isEmpty()) {
+            return Optional.empty();
+        }
+        List<PeerImages.Peer> trusted = site.peers().ask(sources(key), key, null).stream()
+                .filter(peer -> peer.trustedImportMillis() > own.get().importMillis())
+                .toList();
+        return latestImport(key, trusted, true)
+                .filter(run -> kept.importMillis(key, run.version()) > own.get().importMillis()
+                        && !run.version().equals(own.get().version()))
+                .map(run -> copyOf(pod, key, run));
     }
 
     @Override
@@ -89,14 +114,12 @@ final class CopyFinder implements SiteImages {
         if (local.hasName(key)) {
             return Optional.empty();
         }
-        for (PeerImages.Peer peer : site.peers().ask(sources(key), key, null)) {
-            Holding.Content content = peer.holding().content();
-            if (content != null
-                    && (content.isNamed() || runs.isEmpty())
-                    && site.copier().copy(peer, key, isForPod)) {
-                kept.keep(key, new ImagePlan.Run(content.version(), NEVER_RAN, peer.isTrusted()));
-                return kept.of(key);
-            }
+        List<PeerImages.Peer> offering = site.peers().ask(sources(key), key, null).stream()
+                .filter(peer -> runs.isEmpty() || peer.isNamed())
+                .toList();
+        Optional<ImagePlan.Run> offered = latestImport(key, offering, isForPod);
+        if (offered.isPresent()) {
+            return offered;
         }
         for (ImagePlan.Run run : runs) {
             if (run.version().isImported() && hold(key, run, isForPod)) {
@@ -109,12 +132,31 @@ final class CopyFinder implements SiteImages {
                 .findFirst();
     }
 
+    /** Returns the first of the peers' images that can be copied, unless this node has a copy of a later import, whose node may be down. */
+    private Optional<ImagePlan.Run> latestImport(ImagePlan.Key key, List<PeerImages.Peer> peers, boolean isForPod)
+            throws InterruptedException {
+        Optional<ImagePlan.Run> here = Stream.concat(lastRun(key).stream(), kept.of(key).stream())
+                .filter(run -> kept.importMillis(key, run.version()) > 0 && local.has(key, run.version()))
+                .max(Comparator.comparingLong(run -> kept.importMillis(key, run.version())));
+        long hereMillis = here.map(run -> kept.importMillis(key, run.version())).orElse(0L);
+        for (PeerImages.Peer peer : peers) {
+            Holding.Content content = peer.holding().content();
+            if (content != null
+                    && (!content.version().isImported() || content.importMillis() >= hereMillis)
+                    && copy(peer, key, content.version(), isForPod)) {
+                kept.keep(key, new ImagePlan.Run(content.version(), NEVER_RAN, peer.isTrusted()));
+                return kept.of(key);
+            }
+        }
+        return here;
+    }
+
     /** Returns true if this node has the version, if necessary after copying it. */
     boolean hold(ImagePlan.Key key, ImagePlan.Run run, boolean isForPod) throws InterruptedException {
         boolean isHere = local.has(key, run.version());
         List<PeerImages.Peer> peers = isHere ? List.of() : site.peers().ask(sources(key), key, run.version());
         for (PeerImages.Peer peer : peers) {
-            isHere = isHere || (has(peer, run.version()) && site.copier().copy(peer, key, isForPod));
+            isHere = isHere || copy(peer, key, run.version(), isForPod);
         }
         if (isHere) {
             kept.keep(key, run);
@@ -122,9 +164,14 @@ final class CopyFinder implements SiteImages {
         return isHere;
     }
 
-    private static boolean has(PeerImages.Peer peer, ImageVersion version) {
+    private boolean copy(PeerImages.Peer peer, ImagePlan.Key key, ImageVersion version, boolean isForPod)
+            throws InterruptedException {
         Holding.Content content = peer.holding().content();
-        return content != null && content.version().equals(version);
+        if (content == null || !content.version().equals(version)) {
+            return false;
+        }
+        kept.noteImport(key, version, peer.trustedImportMillis());
+        return site.copier().copy(peer, key, isForPod);
     }
 
     @Override

@@ -21,14 +21,20 @@ record Holding(@Nullable Content content, Turn turn) {
     /**
      * @param isPrivate true if only some namespaces may use it
      * @param isNamed true if it was pulled or imported on that node, and is no copy
+     * @param importMillis the time of its import on that node, or on the node from which it came; 0 if it was pulled
      */
-    record Content(ImageVersion version, ImageRecords.Target target, boolean isPrivate, boolean isNamed) {
+    record Content(
+            ImageVersion version, ImageRecords.Target target, boolean isPrivate, boolean isNamed, long importMillis) {
         /** Validates the fields, because another node writes them. */
         Content {
             if (!ImageVersion.isDigest(target.digest())
                     || !(version.isImported() || version.digest().equals(target.digest()))) {
                 throw new IllegalArgumentException("the manifest's digest is invalid");
             }
+        }
+
+        Content importedAt(long millis) {
+            return new Content(version, target, isPrivate, isNamed, millis);
         }
     }
 }

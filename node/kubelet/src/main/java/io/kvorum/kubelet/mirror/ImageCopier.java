@@ -93,7 +93,8 @@ final class ImageCopier {
         try {
             Directories.createPrivate(layout.blobs().directory());
             var store = new ImageDownload.Store(local.blobs(), local.blobsOfRepository(key));
-            String id = download(new ImageDownload(peer, key, content, store, layout.blobs()), version, isForPod);
+            ImageDownload.Source source = (digest, reader) -> peer.download(key, version, digest, reader);
+            String id = download(new ImageDownload(source, content, store, layout.blobs()), version, isForPod);
             boolean wasPresent = local.cri().imageStatus(id).isPresent();
             if (content.isPrivate() && !wasPresent) {
                 local.records().begin(name, key.namespace());

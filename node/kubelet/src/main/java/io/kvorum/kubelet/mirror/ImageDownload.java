@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.mirror;
 
-import io.kvorum.client.image.ImagePlan;
+import io.kvorum.http.client.ServerClient;
 import io.kvorum.kubelet.containerd.Blobs;
 import io.kvorum.model.Sha256;
 import java.io.IOException;
@@ -31,15 +31,18 @@ final class ImageDownload {
      */
     record Store(Blobs blobs, Set<String> reusable) {}
 
-    private final PeerImages.Peer peer;
-    private final ImagePlan.Key key;
+    /** The peer's blobs. */
+    interface Source {
+        String read(String digest, ServerClient.BodyReader<String> reader) throws IOException;
+    }
+
+    private final Source source;
     private final Holding.Content content;
     private final Store store;
     private final Blobs staged;
 
-    ImageDownload(PeerImages.Peer peer, ImagePlan.Key key, Holding.Content content, Store store, Blobs staged) {
-        this.peer = peer;
-        this.key = key;
+    ImageDownload(Source source, Holding.Content content, Store store, Blobs staged) {
+        this.source = source;
         this.content = content;
         this.store = store;
         this.staged = staged;
@@ -101,14 +104,14 @@ final class ImageDownload {
         if (store.reusable().contains(digest) && Files.exists(store.blobs().file(digest))) {
             return Files.createLink(file, store.blobs().file(digest));
         }
-        String found = peer.download(key, content.version(), digest, (length, body) -> {
+        String found = source.read(digest, (length, body) -> {
             if (length < 0 || length > maxBytes) {
                 throw new IOException("the blob %s has a wrong size".formatted(digest));
             }
             return write(body, file);
         });
         if (!found.equals(digest)) {
-            throw new IOException("the blob %s is damaged on node %s".formatted(digest, peer.name()));
+            throw new IOException("the blob %s is damaged".formatted(digest));
         }
         return file;
     }

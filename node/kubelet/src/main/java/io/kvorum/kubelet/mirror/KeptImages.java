@@ -1,6 +1,7 @@
 package io.kvorum.kubelet.mirror;
 
 import io.kvorum.client.image.ImagePlan;
+import io.kvorum.client.image.ImageVersion;
 import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
 import io.kvorum.http.client.ServerJson;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -36,7 +38,7 @@ final class KeptImages {
         }
     }
 
-    record Stored(ImagePlan plan, List<Entry> entries) {
+    record Stored(ImagePlan plan, List<Entry> entries, Map<String, Long> imports) {
         Stored {
             plan.wanted().forEach(wanted -> Objects.requireNonNull(wanted.key()));
         }
@@ -44,15 +46,19 @@ final class KeptImages {
 
     private final Path file;
     private final SequencedMap<ImagePlan.Key, ImagePlan.Run> runs = new LinkedHashMap<>();
+    /** The times at which trusted nodes imported the copied images, by name and ID. */
+    private final SequencedMap<String, Long> imports = new LinkedHashMap<>();
+
     private volatile ImagePlan plan = ImagePlan.UNKNOWN;
     /** Belongs to the caller of {@link #save}. */
     private Stored saved;
 
     KeptImages(Path file) {
         this.file = file;
-        this.saved = read(file).orElse(new Stored(plan, List.of()));
+        this.saved = read(file).orElse(new Stored(plan, List.of(), Map.of()));
         this.plan = saved.plan();
         saved.entries().forEach(entry -> runs.put(entry.key(), entry.run()));
+        imports.putAll(saved.imports());
     }
 
     private static Optional<Stored> read(Path file) {
@@ -123,6 +129,28 @@ final class KeptImages {
         }
     }
 
+    synchronized void noteImport(ImagePlan.Key key, ImageVersion version, long millis) {
+        if (millis > 0) {
+            imports.putLast(importName(key, version), millis);
+        }
+        if (imports.size() > MAX_ENTRIES) {
+            imports.pollFirstEntry();
+        }
+    }
+
+    /** Returns 0 if the time is unknown. */
+    synchronized long importMillis(ImagePlan.Key key, ImageVersion version) {
+        return imports.getOrDefault(importName(key, version), 0L);
+    }
+
+    private static String importName(ImagePlan.Key key, ImageVersion version) {
+        return key.image() + "@" + version.digest();
+    }
+
+    private synchronized Map<String, Long> imports() {
+        return new LinkedHashMap<>(imports);
+    }
+
     void retain(Predicate<Entry> isPresent) {
         entries().stream().filter(isPresent.negate()).forEach(this::forget);
     }
@@ -136,7 +164,7 @@ final class KeptImages {
         ImagePlan now = plan;
         List<ImagePlan.Wanted> wanted =
                 now.wanted().stream().map(each -> each.with(null)).toList();
-        var stored = new Stored(new ImagePlan(now.requiresRegistry(), wanted, now.offers()), entries());
+        var stored = new Stored(new ImagePlan(now.requiresRegistry(), wanted, now.offers()), entries(), imports());
         if (!stored.equals(saved)) {
             AtomicFile.write(file, new String(ServerJson.write(stored), StandardCharsets.UTF_8), "rw-------");
             saved = stored;

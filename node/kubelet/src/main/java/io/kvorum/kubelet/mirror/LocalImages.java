@@ -10,6 +10,7 @@ import io.kvorum.kubelet.containerd.Blobs;
 import io.kvorum.kubelet.image.ImageName;
 import io.kvorum.kubelet.image.PullRecords;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -71,7 +72,17 @@ record LocalImages(CriClient cri, PullRecords records, Blobs blobs, Supplier<Str
     private Optional<Holding.Content> content(ImagePlan.Key key, ImageVersion version, Image image, boolean isNamed) {
         return cri.records()
                 .find(version.reference(key.image()))
-                .map(target -> new Holding.Content(version, target, records.isPrivate(image.getId()), isNamed));
+                .map(target -> new Holding.Content(
+                        version, target, records.isPrivate(image.getId()), isNamed, importMillis(key, version)));
+    }
+
+    /** Returns 0 unless this version was imported here, and still has the key's name. */
+    private long importMillis(ImagePlan.Key key, ImageVersion version) {
+        return usable(key, key.image())
+                .filter(image -> version.isImported() && image.getId().equals(version.digest()))
+                .flatMap(_ -> cri.records().updateTime(ImageReferences.fullName(key.image())))
+                .map(Instant::toEpochMilli)
+                .orElse(0L);
     }
 
     private Optional<Image> usable(ImagePlan.Key key, String reference) {

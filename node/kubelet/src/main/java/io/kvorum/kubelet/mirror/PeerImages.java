@@ -33,6 +33,22 @@ final class PeerImages {
 
     /** The response of one node. */
     record Peer(String name, boolean isTrusted, ServerClient client, Holding holding) {
+        boolean isNamed() {
+            Holding.Content content = holding.content();
+            return content != null && content.isNamed();
+        }
+
+        /** Returns 0 if the image was pulled or is missing. */
+        long importMillis() {
+            Holding.Content content = holding.content();
+            return content == null ? 0 : content.importMillis();
+        }
+
+        /** Any other node could keep its version in use by claiming a late import. */
+        long trustedImportMillis() {
+            return isTrusted ? importMillis() : 0;
+        }
+
         <T> T download(ImagePlan.Key key, ImageVersion version, String digest, ServerClient.BodyReader<T> reader)
                 throws IOException {
             return client.stream(request(CopyEndpoint.BLOB, key, version, "&blob=" + digest), reader);
@@ -48,7 +64,7 @@ final class PeerImages {
     }
 
     /**
-     * Returns the responses of the Ready nodes among these. Trusted nodes come first, and then those whose image is no copy.
+     * Returns the responses of the Ready nodes among these. Trusted nodes come first, then later imports, and then images that are no copy.
      *
      * @param version null for the version that has the key's name
      */
@@ -70,8 +86,9 @@ final class PeerImages {
                     .filter(response -> response.state() == Future.State.SUCCESS)
                     .map(Future::resultNow)
                     .sorted(Comparator.comparing((Peer peer) -> !peer.isTrusted())
-                            .thenComparing(peer -> peer.holding().content() == null
-                                    || !peer.holding().content().isNamed()))
+                            .thenComparing(
+                                    Comparator.comparingLong(Peer::importMillis).reversed())
+                            .thenComparing(peer -> !peer.isNamed()))
                     .toList();
         }
     }

@@ -31,8 +31,11 @@ class KeptImagesTest {
         before.follow(new ImagePlan(false, List.of(wanted), List.of()));
         before.keep(KEY, new ImagePlan.Run(VERSION, "1", true));
         before.keep(KEY, new ImagePlan.Run(VERSION, "2", false));
+        before.noteImport(KEY, VERSION, 7);
+        before.noteImport(KEY, VERSION, 0);
         before.save();
 
+        assertThat(open().importMillis(KEY, VERSION)).isEqualTo(7);
         assertThat(open().plan()).isEqualTo(new ImagePlan(false, List.of(wanted.with(null)), List.of()));
         assertThat(open().of(KEY)).contains(new ImagePlan.Run(VERSION, "2", true));
         assertThat(directory.resolve("plan")).content().doesNotContain("password");

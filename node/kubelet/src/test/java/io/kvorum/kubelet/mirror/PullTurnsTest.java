@@ -23,7 +23,7 @@ class PullTurnsTest {
     private static final String IMAGE = "till:1";
     private static final String DIGEST = "sha256:" + "a".repeat(64);
     private static final Holding.Content CONTENT =
-            new Holding.Content(new ImageVersion(DIGEST, false), new ImageRecords.Target("", DIGEST), false, true);
+            new Holding.Content(new ImageVersion(DIGEST, false), new ImageRecords.Target("", DIGEST), false, true, 0);
 
     private final Map<String, PullTurns> nodes = new TreeMap<>();
     private final Set<String> holders = ConcurrentHashMap.newKeySet();

@@ -141,15 +141,33 @@ class ImageCopiesTest {
     @Order(6)
     void anImageThatWasImportedOnOneNodeRunsOnAnotherAndCanBeUpdated() {
         for (String text : List.of("till 1", "till 2")) {
-            site.on("h1", """
-                    %s --name till:latest --out /tmp/till.tar --busybox --text '/www/index.html:%s' --cmd sleep --cmd 9d
-                    k3s ctr images import /tmp/till.tar
-                    """.formatted(Lab.repository().resolve("tests/lab/mkimage"), text));
+            importImage("h1", "till:latest", text);
             deploy("till", "till", 1, "nodeName: h2");
             site.run("kubectl delete pods -l app=till");
 
             awaitPage("till", text);
         }
+    }
+
+    @Test
+    @Order(6)
+    void theLatestImportOfANameRunsAlsoOnANodeThatHasAnEarlierOne() {
+        importImage("h3", "scale:1", "scale 1");
+        deploy("scale", "scale:1", 1, "nodeName: h3");
+        awaitPage("scale", "scale 1");
+        site.await("h3", "grep Deployment/scale %s/agent/image-plan.json".formatted(ScriptedCluster.DATA));
+
+        importImage("h2", "scale:1", "scale 2");
+        site.run("kubectl rollout restart deployment/scale");
+        awaitPage("scale", "scale 2");
+
+        site.on("h2", "k3s ctr images remove docker.io/library/scale:1");
+        site.run("kubectl delete pods -l app=scale");
+        awaitPage("scale", "scale 2");
+
+        importImage("h3", "scale:1", "scale 1");
+        site.run("kubectl delete pods -l app=scale");
+        awaitPage("scale", "scale 1");
     }
 
     @Test
@@ -194,6 +212,13 @@ class ImageCopiesTest {
 
         awaitPage("prices", "prices 2");
         awaitPage("till", "till 2");
+    }
+
+    private static void importImage(String host, String name, String text) {
+        site.on(host, """
+                %s --name %s --out /tmp/import.tar --busybox --text '/www/index.html:%s' --cmd sleep --cmd 9d
+                k3s ctr images import /tmp/import.tar
+                """.formatted(Lab.repository().resolve("tests/lab/mkimage"), name, text));
     }
 
     private static void login(String password) {

@@ -70,11 +70,13 @@ class SiteAvailabilityTest {
     }
 
     private void onlyTheStatefulSetIsAtRisk() {
-        await("the copies of the images", () -> JsonMapper.shared()
-                .readTree(site.retry("get", "--raw", "/v1-k3s/status"))
-                .at("/failover/atRisk")
-                .findValuesAsString("workload")
-                .equals(List.of("StatefulSet/default/ledger")));
+        await(
+                "the copies of the images",
+                () -> JsonMapper.shared()
+                        .readTree(site.retry("get", "--raw", "/v1-k3s/status"))
+                        .at("/failover/atRisk")
+                        .findValuesAsString("workload")
+                        .equals(List.of("StatefulSet/default/ledger")));
     }
 
     /** Without edge failover, the pods would move after more than {@link Site#LIMIT}. */
