@@ -41,16 +41,16 @@ public final class RegistryProbe {
 
     /** Starts a probe whose result will be needed soon. */
     void prepare(String image) {
-        var _ = round(image);
+        var _ = round(image, false);
     }
 
     /** Returns false also if the registry cannot be probed. */
     boolean isAway(String image, boolean isPatient) throws InterruptedException {
-        Optional<Round> round = round(image);
+        Optional<Round> round = round(image, isPatient);
         return round.isPresent() && round.get().isAway(isPatient);
     }
 
-    private Optional<Round> round(String image) {
+    private Optional<Round> round(String image, boolean isPatient) {
         String registry = ImageReferences.registry(image);
         if (rounds.size() >= MAX_REGISTRIES) {
             rounds.values().removeIf(round -> round.isOlderThan(PATIENT));
@@ -60,7 +60,7 @@ public final class RegistryProbe {
                 ? Optional.empty()
                 : Optional.of(rounds.compute(
                         registry,
-                        (_, last) -> last != null && !last.isOlderThan(LIFETIME)
+                        (_, last) -> last != null && last.isCurrent(isPatient)
                                 ? last
                                 : new Round(urls, last == null ? 0 : last.connectNanos)));
     }
@@ -90,6 +90,11 @@ public final class RegistryProbe {
                     responded.countDown();
                 }
             }));
+        }
+
+        /** After a boot, a sandbox can take longer than the lifetime, and a connection attempt that still waits has the answer. */
+        boolean isCurrent(boolean isPatient) {
+            return !isOlderThan(!isPatient && connected.getCount() > 0 ? PATIENT : LIFETIME);
         }
 
         boolean isOlderThan(Duration age) {
