@@ -3,6 +3,7 @@ package io.kvorum.cri;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
@@ -55,7 +56,12 @@ public final class RuntimeChannel extends Channel implements AutoCloseable {
 
     @Override
     public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
-        return channel().newCall(method, options);
+        ManagedChannel channel = channel();
+        // gRPC would wait for up to two minutes before it connects again, which suits only a remote server.
+        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            channel.resetConnectBackoff();
+        }
+        return channel.newCall(method, options);
     }
 
     @Override
