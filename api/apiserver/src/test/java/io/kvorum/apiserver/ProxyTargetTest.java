@@ -178,6 +178,21 @@ class ProxyTargetTest {
     }
 
     @Test
+    void theHeadersOfAQuietLogArriveAtOnce() throws Exception {
+        var isRead = new CompletableFuture<Boolean>().completeOnTimeout(false, 60, TimeUnit.SECONDS);
+        server.runPod("quiet", "till.example", server.serve("till.example", exchange -> {
+            try (OutputStream out = exchange.respond(200)) {
+                out.flush();
+                isRead.join();
+            }
+        }));
+
+        try (var _ = admin.lines("/api/v1/namespaces/web/pods/quiet/log?follow=true")) {
+            assertThat(isRead.complete(true)).isTrue();
+        }
+    }
+
+    @Test
     void aFollowedLogArrivesBeforeItEnds() throws Exception {
         var isRead = new CompletableFuture<Boolean>().completeOnTimeout(false, 60, TimeUnit.SECONDS);
         server.runPod("follow", "till.example", server.serve("till.example", exchange -> {

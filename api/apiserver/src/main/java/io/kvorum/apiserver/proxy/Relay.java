@@ -90,7 +90,7 @@ final class Relay {
                 return;
             }
             exchange.responseHeaders().set("Content-Type", "text/plain").set("Cache-Control", "no-cache, private");
-            pump(body, exchange.respond(200));
+            copyResponse(exchange, 200, body);
         }
     }
 
@@ -166,7 +166,7 @@ final class Relay {
     private static void copyResponse(Exchange exchange, int status, InputStream body) throws IOException {
         OutputStream out = exchange.respond(status);
         if (exchange.method().equals("GET") && status == 200 && body.available() == 0) {
-            out.flush(); // a watch may send no event for hours, and its client waits for the headers
+            out.flush(); // a watch or a log may send nothing for hours, and its client waits for the headers
         }
         pump(body, out);
     }
