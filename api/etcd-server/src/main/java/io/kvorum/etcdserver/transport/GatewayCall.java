@@ -26,6 +26,7 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Locale;
@@ -42,6 +43,11 @@ import org.slf4j.LoggerFactory;
 final class GatewayCall<Q, A> extends ServerCall<Q, A> {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayCall.class);
     private static final int MAX_UNSENT_BYTES = 64 << 10;
+
+    /** TLS copies all that is flushed into direct memory, which is small, and which the Raft transport needs too. */
+    private static final int PIECE_BYTES = 256 << 10;
+
+    private record Piece(ByteBuf content, boolean isLast) {}
 
     /**
      * @param handler writes before gRPC's handlers, which would buffer the response
@@ -67,7 +73,8 @@ final class GatewayCall<Q, A> extends ServerCall<Q, A> {
     private Listener<Q> listener = new Listener<>() {};
     private boolean hasEnded;
 
-    /** Only the event loop uses it. */
+    // Only the event loop uses these. The first piece is being written.
+    private final Queue<Piece> pieces = new ArrayDeque<>();
     private boolean hasSentHead;
 
     GatewayCall(ServerMethodDefinition<Q, A> method, Client client) {
@@ -150,11 +157,34 @@ final class GatewayCall<Q, A> extends ServerCall<Q, A> {
                 hasSentHead = true;
                 var _ = channel.write(head(status));
             }
-            ByteBuf content = Unpooled.wrappedBuffer(bytes);
-            var _ = channel.writeAndFlush(
-                            isLast ? new DefaultLastHttpContent(content) : new DefaultHttpContent(content))
-                    .addListener(sent -> written(bytes.length, isLast, sent.isSuccess()));
+            boolean isIdle = pieces.isEmpty();
+            int start = 0;
+            do {
+                int length = Math.min(PIECE_BYTES, bytes.length - start);
+                pieces.add(new Piece(Unpooled.wrappedBuffer(bytes, start, length), isLast && start + length == bytes.length));
+                start += length;
+            } while (start < bytes.length);
+            if (isIdle) {
+                writeFirstPiece();
+            }
         });
+    }
+
+    private void writeFirstPiece() {
+        Piece piece = pieces.element();
+        int length = piece.content().readableBytes();
+        var _ = client.handler()
+                .writeAndFlush(piece.isLast() ? new DefaultLastHttpContent(piece.content()) : new DefaultHttpContent(piece.content()))
+                .addListener(sent -> {
+                    pieces.remove();
+                    written(length, piece.isLast(), sent.isSuccess());
+                    if (!sent.isSuccess()) {
+                        pieces.clear();
+                        (sent.cause() instanceof IOException ? LOG.atDebug() : LOG.atWarn()).setCause(sent.cause()).log("failed to send a response of the etcd JSON gateway");
+                    } else if (!pieces.isEmpty()) {
+                        writeFirstPiece();
+                    }
+                });
     }
 
     private HttpResponse head(Status status) {
