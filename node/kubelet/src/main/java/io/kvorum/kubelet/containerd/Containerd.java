@@ -312,7 +312,10 @@ public final class Containerd implements AutoCloseable {
                 markResponding();
                 return;
             }
-            if (!isAlive()) {
+            if (!isAlive() && data.hasCrashedContainerd()) {
+                launch();
+                deadline = System.nanoTime() + START_WAIT.toNanos();
+            } else if (!isAlive()) {
                 throw new ContainerdUnavailable(
                         ("containerd exited right after it started; see its log, %s. If it reports a damaged database, delete %s: "
                                         + "the next start restores the images and recreates the containers")

@@ -4,10 +4,14 @@ import io.kvorum.files.Directories;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.image.ImageSync;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,10 +25,20 @@ final class ContainerdData {
 
     private static final Pattern SNAPSHOT_ID = Pattern.compile("\\d{1,18}");
 
+    private static final String START_LINE = "msg=\"starting containerd\"";
+    private static final int LOG_TAIL_BYTES = 1 << 20;
+
+    /** A crash, and the stack of the first goroutine, which is the one that failed. */
+    private static final Pattern CRASH = Pattern.compile("(?ms)^(?:panic|fatal error): .*?^goroutine (.*?)(?:\n\n|\\z)");
+
+    /** A reset stops all containers, so it must not repeat if the disk keeps causing the crash. */
+    private static final long RESET_PAUSE_NANOS = Duration.ofHours(1).toNanos();
+
     private final NodePaths paths;
     private final Path root;
     private final Path snapshotter;
     private final Blobs blobs;
+    private long nextResetNanos = System.nanoTime();
 
     ContainerdData(NodePaths paths, String snapshotter) {
         this.paths = paths;
@@ -41,12 +55,27 @@ final class ContainerdData {
     void repair(Runnable removeContainers) throws IOException {
         setDamagedBlobsAside();
         Path layers = snapshotter.resolve("metadata.db");
-        if (isDamaged(database(), blobs.directory())) {
+        if (hasCrashedContainerd()) {
+            nextResetNanos = System.nanoTime() + RESET_PAUSE_NANOS;
+            reset(database(), removeContainers);
+        } else if (isDamaged(database(), blobs.directory())) {
             reset(database(), removeContainers);
         } else if (isDamaged(layers, snapshotter.resolve("snapshots")) || hasLostAllSnapshots(layers)) {
             reset(layers, removeContainers);
         } else {
             removeUnrecordedSnapshot(layers);
+        }
+    }
+
+    /** Returns true if the last containerd crashed in its database library, which is how damage to an inner page shows. */
+    boolean hasCrashedContainerd() {
+        try (InputStream in = Files.newInputStream(paths.containerdLog())) {
+            in.skipNBytes(Math.max(0, Files.size(paths.containerdLog()) - LOG_TAIL_BYTES));
+            String log = new String(in.readNBytes(LOG_TAIL_BYTES), StandardCharsets.ISO_8859_1);
+            Matcher crash = CRASH.matcher(log.substring(Math.max(0, log.lastIndexOf(START_LINE))));
+            return crash.find() && crash.group(1).contains("go.etcd.io/bbolt") && System.nanoTime() - nextResetNanos >= 0;
+        } catch (IOException _) {
+            return false;
         }
     }
 

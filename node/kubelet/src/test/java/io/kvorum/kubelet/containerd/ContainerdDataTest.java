@@ -74,6 +74,32 @@ class ContainerdDataTest {
         assertThat(resets).isEqualTo(3);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'', go.etcd.io/bbolt.(*Cursor).search, 1",
+        "'', main.serve, 0",
+        "'level=info msg=\"starting containerd\"', go.etcd.io/bbolt.(*Cursor).search, 0"
+    })
+    void aCrashInTheDatabaseLibraryCausesOneReset(String laterLine, String frame, int expected) throws IOException {
+        Files.write(data.database(), database());
+        Files.writeString(paths.containerdLog(), """
+                level=info msg="starting containerd"
+                panic: assertion failed: Page expected to be: 113, but self identifies as 0
+
+                goroutine 1 [running]:
+                %s(0xc000)
+
+                goroutine 2 [semacquire]:
+                go.etcd.io/bbolt.(*DB).Begin(0xc001)
+                %s
+                """.formatted(frame, laterLine));
+
+        data.repair(() -> resets++);
+        data.repair(() -> resets++);
+
+        assertThat(resets).isEqualTo(expected);
+    }
+
     /** A snapshotter's database, whose root is page 3. */
     private static byte[] layers(long lastId) {
         ByteBuffer file = ByteBuffer.wrap(database()).order(ByteOrder.nativeOrder());
