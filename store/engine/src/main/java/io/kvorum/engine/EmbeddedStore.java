@@ -145,7 +145,7 @@ public final class EmbeddedStore implements Store {
         leases = new Leases(proposer, leaseExpiry, currentReplica, quota, checks, log);
         maintenance = new Maintenance(currentReplica, proposer, log, config);
         spaceMaintenance = new SpaceMaintenance(
-                log, maintenance, new ReplicaFile(currentReplica, maintenance, this::trouble), nanoTime);
+                this, log, maintenance, new ReplicaFile(currentReplica, maintenance, this::trouble), nanoTime);
         members = new Members(log, currentReplica, proposer);
         learnerPromoter =
                 new LearnerPromoter(log, () -> currentReplica.get().mvcc().members());

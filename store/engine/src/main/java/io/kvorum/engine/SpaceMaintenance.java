@@ -17,10 +17,11 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Once a minute, disarms NOSPACE alarms that no longer apply and, on the leader, coordinates defragmentation. Thread-safe. */
+/** Disarms NOSPACE alarms that no longer apply and, on the leader, compacts near the quota and coordinates defragmentation. Thread-safe. */
 public final class SpaceMaintenance implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceMaintenance.class);
     private static final Duration INTERVAL = Duration.ofMinutes(1);
+    private static final Duration COMPACTION_INTERVAL = Duration.ofSeconds(10);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(3);
     /** The fraction of the quota below which the alarm is disarmed. The margin keeps the next few writes from raising the alarm again. */
     private static final double DISARM_BELOW_QUOTA = 0.8;
@@ -29,21 +30,29 @@ public final class SpaceMaintenance implements AutoCloseable {
     private final Maintenance maintenance;
     private final DatabaseFile file;
     private final MemberDefragmenter defragmenter;
+    private final EmbeddedStore store;
+    private final EarlyCompaction compaction = new EarlyCompaction();
     private final BackgroundTask task;
+    private final BackgroundTask compactionTask;
 
-    SpaceMaintenance(ReplicatedLog log, Maintenance maintenance, DatabaseFile file, LongSupplier nanoTime) {
+    SpaceMaintenance(EmbeddedStore store, ReplicatedLog log, Maintenance maintenance, DatabaseFile file, LongSupplier nanoTime) {
+        this.store = store;
         this.log = log;
         this.maintenance = maintenance;
         this.file = file;
         this.defragmenter = new MemberDefragmenter(file, nanoTime);
-        this.task = BackgroundTask.named("space-maintenance")
-                .after(INTERVAL)
-                .every(INTERVAL)
-                .backoff(Duration.ofSeconds(5), INTERVAL)
+        this.task = periodic("space-maintenance", INTERVAL).build(this::check);
+        this.compactionTask = periodic("early-compaction", COMPACTION_INTERVAL).build(this::compactNearQuota);
+    }
+
+    private static BackgroundTask.Builder periodic(String name, Duration interval) {
+        return BackgroundTask.named(name)
+                .after(interval)
+                .every(interval)
+                .backoff(Duration.ofSeconds(5), interval)
                 .expecting(
                         StoreException.class, LogUnavailable.class, BackendException.class, UncheckedIOException.class)
-                .uninterruptible()
-                .build(this::check);
+                .uninterruptible();
     }
 
     public MemberDefragmenter defragmenter() {
@@ -56,6 +65,11 @@ public final class SpaceMaintenance implements AutoCloseable {
             defragmenter.enable();
         }
         task.start();
+        compactionTask.start();
+    }
+
+    void compactNearQuota() {
+        compaction.next(store.memberStatus(), maintenance.quotaBytes()).ifPresent(store::compact);
     }
 
     void check() {
@@ -97,6 +111,7 @@ public final class SpaceMaintenance implements AutoCloseable {
     @Override
     public void close() {
         task.cancel();
+        compactionTask.cancel();
         defragmenter.close();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.engine.config.EngineConfig;
 import io.kvorum.engine.request.AuthCheck;
+import io.kvorum.model.Revision;
 import io.kvorum.mvcc.Alarm;
 import io.kvorum.store.StoreException;
 import java.io.IOException;
@@ -34,6 +35,29 @@ class SpaceMaintenanceTest {
             assertThat(script.store().maintenance().alarms()).isEmpty();
             script.put("a", "1");
         }
+    }
+
+    @Test
+    void historyIsCompactedEarlyOnlyNearTheQuota() {
+        try (TestStore script = TestStore.with(EngineConfig.in(directory).withQuotaBytes(4 << 20))) {
+            script.put("large", "1".repeat(1_200_000));
+            assertThat(compactedAfterTwoChecks(script)).isEqualTo(Revision.ZERO);
+
+            script.put("large", "2".repeat(1_200_000));
+            Revision current = script.store().revision();
+
+            assertThat(compactedAfterTwoChecks(script)).isEqualTo(current);
+        }
+    }
+
+    /** The restart commits the size. */
+    private static Revision compactedAfterTwoChecks(TestStore script) {
+        script.restart();
+        script.store().readBarrier();
+        script.store().spaceMaintenance().compactNearQuota();
+        script.put("small", "1");
+        script.store().spaceMaintenance().compactNearQuota();
+        return script.store().status().compacted();
     }
 
     @Test

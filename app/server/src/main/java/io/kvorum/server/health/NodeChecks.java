@@ -65,6 +65,11 @@ public final class NodeChecks {
     public static NodeMonitor ofHost(Path dataDir, ServerConfig.NodeSettings node) {
         var monitor = new NodeMonitor(System::nanoTime);
         HostMeasurements.addTo(monitor, dataDir);
+        var collector = new CollectorWatch();
+        monitor.measure(Schedule.every(Duration.ofSeconds(20)).after(Duration.ofSeconds(20)), () -> {
+            collector.check();
+            return List.of();
+        });
         monitor.measure(Schedule.every(Duration.ofMinutes(1)), node.files()::check);
         monitor.measure(Schedule.every(Duration.ofMinutes(1)), RegistriesChange.since(node.registriesFile())::check);
         Duration interval = Duration.ofSeconds(20);
