@@ -133,6 +133,19 @@ class WorkloadMonitorTest {
         assertThat(after(0)).containsExactly("x", "web", "y");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Unschedulable    | 0/1 nodes are available: 1 node(s) were unschedulable. preemption: 0/1 | Unschedulable (0/1 nodes are available: 1 node(s) were unschedulable)
+            ImagePullBackOff | Head "https://a/v2/b?token=secret": 401 Unauthorized                   | ImagePullBackOff (401 Unauthorized)
+            ErrImagePull     | secret                                                                 | ErrImagePull
+            """)
+    void theReasonOfAPodHasTheKnownCause(String reason, String message, String expected) {
+        var pod = objects.pod("shop/db-1", "db", "a", now);
+        pod.withObject("/status").put("reason", reason).put("message", message);
+
+        assertThat(PodSummary.of(pod).reason()).isEqualTo(expected);
+    }
+
     @Test
     void thePodsOfAnOperatorAreAWorkload() throws Exception {
         FakeObjects.ownedBy("Cluster", objects.pod("shop/db-1", "db", "a", now));

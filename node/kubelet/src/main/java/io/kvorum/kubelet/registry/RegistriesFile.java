@@ -184,9 +184,11 @@ public final class RegistriesFile {
                 default -> warn(field, "is unknown and is ignored");
             }
         }
-        access.put(
+        // Docker Hub has several names, and each may have a part of its settings.
+        access.merge(
                 Registries.ownName(hostIn(config.name()).orElse(config.name())),
-                new Access(credentials, tls.authority(), tls.certificate(), tls.skipsVerification()));
+                new Access(credentials, tls.authority(), tls.certificate(), tls.skipsVerification()),
+                (earlier, later) -> new Access(later.credentials().or(earlier::credentials), later.authority().or(earlier::authority), later.certificate().or(earlier::certificate), later.skipsVerification() || earlier.skipsVerification()));
     }
 
     private Optional<Credentials> credentials(YamlField auth) {

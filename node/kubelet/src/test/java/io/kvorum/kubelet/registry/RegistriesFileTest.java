@@ -74,6 +74,15 @@ class RegistriesFileTest {
     }
 
     @Test
+    void theSettingsUnderSeveralNamesOfDockerHubAreMerged() throws IOException {
+        Registries.Access hub = read("configs: {docker.io: {auth: {username: a, password: b}}, registry-1.docker.io: {tls: {insecure_skip_verify: true}}}")
+                .registries().access().get("docker.io");
+
+        assertThat(hub.credentials()).isPresent();
+        assertThat(hub.skipsVerification()).isTrue();
+    }
+
+    @Test
     void invalidRewriteIsRejected() {
         assertThatThrownBy(() -> read("mirrors: {docker.io: {endpoint: [a], rewrite: {'(a': b}}}"))
                 .isInstanceOf(OperatorError.class)
