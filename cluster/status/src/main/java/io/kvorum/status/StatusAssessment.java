@@ -204,7 +204,10 @@ final class StatusAssessment {
 
     private Optional<HealthProblem> outage() {
         if (seen.outage() == null) {
-            return Optional.empty();
+            return unwritableMajority();
+        }
+        if (seen.datastore().isReplicated() && count.voters() == 1 && count.reachable() == 1) {
+            return Optional.of(ProblemKind.DATASTORE_UNAVAILABLE.of("", "Writes fail, because the only etcd member does not respond in time."));
         }
         if (!seen.datastore().isReplicated()) {
             return Optional.of(ProblemKind.DATASTORE_UNAVAILABLE.of(
@@ -217,6 +220,18 @@ final class StatusAssessment {
                                 .formatted(seen.reportedBy(), count.reachable(), count.voters())
                         : "No quorum: writes need %d of %d servers, but %s reaches only %d."
                                 .formatted(count.majority(), count.voters(), seen.reportedBy(), count.reachable())));
+    }
+
+    /** A member with a full disk still serves reads, so only its report shows that it commits nothing. */
+    private Optional<HealthProblem> unwritableMajority() {
+        List<String> names = servers.stream()
+                .filter(server -> ServerCount.isVoter(server) && server.isConnected())
+                .filter(server -> server.report() != null && server.report().replica().problem() != null)
+                .map(Observation.Server::name)
+                .toList();
+        return seen.datastore().isReplicated() && !names.isEmpty() && count.connected() - names.size() < count.majority()
+                ? Optional.of(ProblemKind.DATASTORE_UNAVAILABLE.of("", "Writes fail, because %s cannot store them.".formatted(String.join(" and ", names))))
+                : Optional.empty();
     }
 
     private static HealthProblem alarm(String message) {

@@ -120,6 +120,26 @@ final class StatusProblemsTest extends ThreeServerFixture {
     }
 
     @Test
+    void fullDisksOfAMajorityMakeTheClusterUnavailable() {
+        var full = new DatastoreProbe.Replica(false, true, 5000L, 10L, "the disk is full");
+        peers.put("10.0.0.2", Optional.of(report("b", full, SnapshotState.NONE)));
+        assertThat(collect().health()).isEqualTo(Health.DEGRADED);
+
+        peers.put("10.0.0.3", Optional.of(report("c", full, SnapshotState.NONE)));
+
+        assertThat(collect().health()).isEqualTo(Health.UNAVAILABLE);
+        assertThat(collect().problemDetails().getFirst().message()).isEqualTo("Writes fail, because b and c cannot store them.");
+    }
+
+    @Test
+    void aStallOfTheOnlyServerIsNoLostQuorum() {
+        members.removeIf(member -> !member.isSelf());
+        outage = "no leader";
+
+        assertThat(collect().problemDetails().getFirst().kind()).isEqualTo("DatastoreUnavailable");
+    }
+
+    @Test
     void failingWritesCannotBeAcknowledged() {
         outage = "no quorum";
         acknowledgements = List.of(new Acknowledgement("QuorumLost", Severity.CRITICAL, null));
