@@ -99,6 +99,7 @@ public enum NodeFile {
     AGENT_SERVER_CA("agent/server-ca.crt", NODE, COPY, FETCHED, FAILS),
     KUBELET_SERVING_CERTIFICATE("agent/serving-kubelet.crt", NODE, OWN_FORMAT, CREATED, FAILS),
     DOWNLOADS("agent/upgrade", INSTALLER, OWN_FORMAT, CREATED, FAILS),
+    VOLUME_HOLDS("agent/volume-holds.json", KUBELET, NONE, NORMAL, CONTINUES),
     WIREGUARD_KEY("agent/wireguard.key", KUBELET, NONE, CREATED, FAILS),
 
     SERVER("server", CONTROL_PLANE, NONE, LOST, FAILS),

@@ -5,11 +5,14 @@ import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.cri.CriException;
+import io.kvorum.kubelet.cgroup.PodCgroups;
+import io.kvorum.kubelet.config.EvictionSignal;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.containerd.ImageLists;
 import io.kvorum.kubelet.csi.CsiVolumeStatistics;
 import io.kvorum.kubelet.eviction.NodePressureEviction;
 import io.kvorum.kubelet.eviction.PodEvictor;
+import io.kvorum.kubelet.eviction.PodStops;
 import io.kvorum.kubelet.eviction.PodUsageMeter;
 import io.kvorum.kubelet.eviction.PressureGauge;
 import io.kvorum.kubelet.image.ImageGarbageCollector;
@@ -48,20 +51,19 @@ final class Housekeeping implements AutoCloseable {
     private final NodeRuntime runtime;
     private final PressureGauge pressure;
     private final CsiVolumeStatistics statistics;
+    private final PodCgroups cgroups;
+    private final PodStops stops;
     private final InstantSource clock;
     private final List<BackgroundTask> tasks = new CopyOnWriteArrayList<>();
 
-    Housekeeping(
-            KubeletConfig config,
-            NodeRuntime runtime,
-            PressureGauge pressure,
-            CsiVolumeStatistics statistics,
-            InstantSource clock) {
-        this.config = config;
-        this.runtime = runtime;
-        this.pressure = pressure;
+    Housekeeping(KubeletContext context, CsiVolumeStatistics statistics, PodCgroups cgroups, PodStops stops) {
+        this.config = context.config();
+        this.runtime = context.runtime();
+        this.pressure = context.pressure();
         this.statistics = statistics;
-        this.clock = clock;
+        this.cgroups = cgroups;
+        this.stops = stops;
+        this.clock = context.clock();
     }
 
     /** @param pods this node's pods from the API server, which must already have been listed */
@@ -91,6 +93,7 @@ final class Housekeeping implements AutoCloseable {
         NodePressureEviction pressureEviction = pressureEviction(pods, evictor, recorder, cleaner, evictions);
         repeat("volume-conditions", VOLUME_CHECK_INTERVAL, DEADLINE, () -> tellTroubles(pods.get(), recorder));
         repeat("log-rotation", INTERVAL, DEADLINE, rotation::rotate);
+        repeat("process-leaks", INTERVAL, DEADLINE, () -> pods.get().stream().filter(cgroups::leaksProcesses).forEach(this::restart));
         // On a separate thread, because a registry may be slow.
         repeat("image-lists", INTERVAL, IMAGE_LIST_DEADLINE, lists::pullNew);
         repeat("node-pressure-eviction", INTERVAL, DEADLINE, () -> {
@@ -101,6 +104,12 @@ final class Housekeeping implements AutoCloseable {
             pressureEviction.step(clock.instant());
             cleaner.step();
         });
+    }
+
+    /** As after an OOM kill, the containers restart with a back-off. Evictions would create a failed pod each time. */
+    private void restart(Pod pod) {
+        stops.report(pod, EvictionSignal.PIDS.resource());
+        stops.stop(pod, Duration.ZERO, "TooManyProcesses", "the pod has %d processes and threads, half of what all pods of the node may have".formatted(cgroups.usage(pod).tasks()));
     }
 
     private void tellTroubles(List<Pod> pods, EventRecorder recorder) {
@@ -132,10 +141,10 @@ final class Housekeeping implements AutoCloseable {
                         () -> pods.get().stream()
                                 .filter(pod -> !StaticPods.isMirror(pod))
                                 .toList(),
-                        new PodUsageMeter(runtime.cri(), config.paths()),
+                        new PodUsageMeter(runtime.cri(), config.paths(), cgroups),
                         evictor,
                         (reason, message) -> recorder.record(node, EventRecorder.WARNING, reason, message),
-                        evictions));
+                        evictions, stops::report));
     }
 
     /** The images that must stay available even if no pod currently uses them. */

@@ -136,6 +136,7 @@ public final class Kubelet implements AutoCloseable {
     public void addChecksTo(NodeMonitor monitor) {
         network.checks().addTo(monitor);
         registration.addChecksTo(monitor);
+        podRuntime.addChecksTo(monitor);
         context.keptData().addTo(monitor);
         monitor.measure(
                 NodeMonitor.Schedule.every(Duration.ofMinutes(1)),

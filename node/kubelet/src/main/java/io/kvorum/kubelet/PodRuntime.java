@@ -32,6 +32,8 @@ import io.kvorum.kubelet.csi.CsiVolumeStatistics;
 import io.kvorum.kubelet.csi.PluginRegistry;
 import io.kvorum.kubelet.desired.PodSource;
 import io.kvorum.kubelet.eviction.EphemeralStorageEviction;
+import io.kvorum.kubelet.eviction.FillingVolumes;
+import io.kvorum.kubelet.eviction.PodStops;
 import io.kvorum.kubelet.image.ImagePulls;
 import io.kvorum.kubelet.image.RuntimeImageVolumes;
 import io.kvorum.kubelet.linux.Cgroups;
@@ -51,6 +53,7 @@ import io.kvorum.kubelet.server.KubeletEndpoint;
 import io.kvorum.kubelet.volume.LocalPathRoots;
 import io.kvorum.kubelet.volume.PodVolumes;
 import io.kvorum.model.ShutdownStack;
+import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.BackgroundTask;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -105,6 +108,8 @@ final class PodRuntime implements AutoCloseable {
     private final PodVolumes volumes;
     private final StaticPods staticPods;
     private final PodWorkers workers;
+    private final PodStops stops;
+    private final FillingVolumes fillingVolumes;
     private final StartupSequence startup;
 
     PodRuntime(KubeletContext context, NodeRegistration registration, PodNetworking network) {
@@ -150,13 +155,16 @@ final class PodRuntime implements AutoCloseable {
                 "ephemeral storage eviction",
                 new EphemeralStorageEviction(
                         config.paths(), this::pods, workers::layerBytes, workers::evict, meters.evictions()));
+        this.stops = new PodStops(runtime.cri(), context.events());
+        this.fillingVolumes = parts.started("filling volumes", fillingVolumes());
         var housekeeping = parts.started(
                 "housekeeping",
-                new Housekeeping(config, runtime, context.pressure(), volumeStatistics, context.clock()));
+                new Housekeeping(context, volumeStatistics, podCgroups, stops));
         this.startup = new StartupSequence("pod-runtime-startup")
                 .then(qosCgroups::start)
                 .then(cpus::start)
                 .then(workers::start)
+                .then(fillingVolumes::start)
                 .then(plugins::start)
                 .await(network::awaitConfigured)
                 .await(runtime::awaitImages)
@@ -201,6 +209,11 @@ final class PodRuntime implements AutoCloseable {
                 runtime.cgroupDriver(),
                 probeResults.pauses(),
                 config.limits().diskThresholds());
+    }
+
+    void addChecksTo(NodeMonitor monitor) {
+        monitor.watch(fillingVolumes::problems);
+        monitor.watch(stops::problems);
     }
 
     ImageCopies copies() {
@@ -264,6 +277,14 @@ final class PodRuntime implements AutoCloseable {
             LOG.atWarn().log("starting pods from the replica of a server without a quorum");
         }
         LOG.atInfo().addKeyValue("node", context.nodeName()).log("the kubelet is running pods");
+    }
+
+    private FillingVolumes fillingVolumes() {
+        var disks = new FillingVolumes.Disks(
+                List.of(config.paths().agent(), config.paths().kubelet(), config.paths().containerdRoot()),
+                config.limits().eviction(),
+                context.keptData()::erasable);
+        return new FillingVolumes(disks, volumes.claimDirectories()::local, volumes.holds(), stops);
     }
 
     private QosCgroups qosCgroups(CgroupManager cgroups) {

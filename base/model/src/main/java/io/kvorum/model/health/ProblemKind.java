@@ -10,6 +10,7 @@ import static io.kvorum.model.health.ProblemScope.SHARED;
 import static io.kvorum.model.health.ProblemScope.TENANT;
 
 import io.kvorum.model.health.HealthProblem.Severity;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -66,6 +67,8 @@ public enum ProblemKind {
     VIRTUAL_IP_UNREACHABLE("VirtualIpUnreachable", CRITICAL, SHARED),
     VIRTUAL_IP_CONFLICT("VirtualIpConflict", CRITICAL, SHARED),
     DISK_SPACE_LOW("DiskSpaceLow", WARNING, REPORTED),
+    VOLUME_FILLS_DISK("VolumeFillsDisk", WARNING, REPORTED),
+    POD_STOPPED("PodStopped", ADVICE, REPORTED),
     DELETED_DATA_KEPT("DeletedDataKept", ADVICE, REPORTED),
     DELETED_DATA_ERASED("DeletedDataErased", ADVICE, REPORTED),
     DISK_NOT_MOUNTED("DiskNotMounted", WARNING, REPORTED),
@@ -146,7 +149,7 @@ public enum ProblemKind {
 
     /** Returns true if a message may contain the names of workloads or claims. */
     public boolean namesTenants() {
-        return scope == TENANT || this == DELETED_DATA_KEPT || this == DELETED_DATA_ERASED;
+        return scope == TENANT || List.of(DELETED_DATA_KEPT, DELETED_DATA_ERASED, VOLUME_FILLS_DISK, POD_STOPPED).contains(this);
     }
 
     /** Returns the name of the check under which {@code k3s doctor} shows it. */

@@ -16,7 +16,7 @@ record Remedy(String action, String check, String command) {
                         "service",
                         "k3s status");
             case DATASTORE_UNAVAILABLE ->
-                new Remedy("Check the datastore and the server's connection to it.", "service", "k3s status");
+                new Remedy("Check the servers' disks, or the external datastore and the connection to it.", "service", "k3s status");
             case DATASTORE_FULL ->
                 new Remedy("Delete objects, or raise the datastore's quota.", "service", "k3s status");
             case DATASTORE_CORRUPT ->
@@ -215,6 +215,16 @@ record Remedy(String action, String check, String command) {
                         "Run `du -xh -d 2 | sort -h` in that directory to find what uses the space. `k3s crictl rmi --prune` removes unused images.",
                         "disk",
                         "du -xh -d 2 /var/lib/rancher/k3s | sort -h | tail");
+            case VOLUME_FILLS_DISK ->
+                new Remedy(
+                        "Delete files with another pod that mounts the claim, roll out a corrected application, or free other space. The pods then start by themselves.",
+                        "disk",
+                        "kubectl get events -A --field-selector reason=VolumeFillsDisk");
+            case POD_STOPPED ->
+                new Remedy(
+                        "The pod's events have the amounts. Correct the application, or give it requests and limits.",
+                        "workloads",
+                        "kubectl get events -A --field-selector type=Warning");
             case DELETED_DATA_KEPT ->
                 new Remedy(
                         "To bring a volume back, run `k3s backup restore --claim NAMESPACE/NAME`; `k3s backup list --deleted` lists the data. Otherwise it is erased by itself.",

@@ -1,6 +1,7 @@
 package io.kvorum.model.linux;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** A procfs file with one named value per line. Each call reads the file; a value is empty if it is missing or the file is unreadable. */
 public record ProcFile(Path path) {
-    public static final ProcFile MEMINFO = new ProcFile(Path.of("/proc/meminfo"));
+    private static final int MAX_BYTES = 64 << 10;
 
     /** Returns the value of a line such as {@code MemTotal: 1000 kB}, in bytes. */
     public Optional<Long> bytes(String field) {
@@ -19,9 +20,19 @@ public record ProcFile(Path path) {
 
     /** Returns the number that follows the title at the start of a line. */
     Optional<Long> number(String title) {
-        try {
-            Matcher line = Pattern.compile("(?m)^" + title + "\\s+(\\d{1,18})\\b")
-                    .matcher(Files.readString(path, StandardCharsets.ISO_8859_1));
+        return match(title + "\\s+(\\d{1,18})\\b");
+    }
+
+    /** Returns the number that is the file's content; empty for {@code max}, and for a number of 19 digits, which also means no limit. */
+    Optional<Long> value() {
+        return match("(\\d{1,18})$");
+    }
+
+    /** @param pattern matches at the start of a line, and has the number as its group */
+    Optional<Long> match(String pattern) {
+        // A file in /proc/sys returns data only to the first read, which must therefore be large enough.
+        try (InputStream in = Files.newInputStream(path)) {
+            Matcher line = Pattern.compile("(?m)^" + pattern).matcher(new String(in.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1));
             return line.find() ? Optional.of(Long.valueOf(line.group(1))) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();

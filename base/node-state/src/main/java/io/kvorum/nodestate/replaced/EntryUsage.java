@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Measures kept data. Stateless. */
+/** Measures kept data and volumes. Stateless. */
 public final class EntryUsage {
     private static final Duration LIMIT = Duration.ofHours(1);
 
@@ -21,13 +21,17 @@ public final class EntryUsage {
         if (entry.isMeasured()) {
             return entry;
         }
-        var inodes = new AtomicLong();
-        run(_ -> inodes.incrementAndGet(), "find", entry.path().toString(), "-xdev");
-        KeptEntry result = entry.withUsage(bytes(entry.path()), Math.max(1, inodes.get()));
+        KeptEntry result = entry.withUsage(bytes(entry.path()), Math.max(1, inodes(entry.path())));
         if (Files.exists(entry.path())) {
             EntryFiles.tryWrite(result);
         }
         return result;
+    }
+
+    public static long inodes(Path path) throws InterruptedIOException {
+        var inodes = new AtomicLong();
+        run(_ -> inodes.incrementAndGet(), "find", path.toString(), "-xdev");
+        return inodes.get();
     }
 
     /** Returns the allocated space of a file or directory, which Java cannot tell for a sparse file. */

@@ -7,7 +7,7 @@ import io.kvorum.model.health.NodeMonitor.Schedule;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.linux.FileSystemUsage;
-import io.kvorum.model.linux.ProcFile;
+import io.kvorum.model.linux.HostResources;
 import io.kvorum.nodestate.NodeFile;
 import io.kvorum.status.rule.FsyncTime;
 import io.kvorum.status.rule.HostLimits;
@@ -42,7 +42,7 @@ public final class HostMeasurements {
 
     public static void addTo(NodeMonitor monitor, Path dataDir) {
         monitor.measure(Schedule.every(INTERVAL), () -> disks(directories(dataDir), FileSystemUsage::of));
-        monitor.measure(Schedule.every(INTERVAL).confirmedFor(Duration.ofMinutes(2)), () -> memory(ProcFile.MEMINFO));
+        monitor.measure(Schedule.every(INTERVAL).confirmedFor(Duration.ofMinutes(2)), () -> memory());
     }
 
     public static void addDatastoreTo(NodeMonitor monitor, Path directory) {
@@ -72,8 +72,8 @@ public final class HostMeasurements {
                 .toList();
     }
 
-    static List<NodeProblem> memory(ProcFile meminfo) {
-        return meminfo.bytes("MemAvailable").filter(bytes -> bytes < HostLimits.MIN_MEMORY_BYTES).stream()
+    private static List<NodeProblem> memory() {
+        return HostResources.LOCAL.availableBytes().filter(bytes -> bytes < HostLimits.MIN_MEMORY_BYTES).stream()
                 .map(bytes -> new NodeProblem(
                         ProblemKind.MEMORY_LOW, "only %d MiB of memory are available".formatted(bytes / MIB)))
                 .toList();

@@ -11,6 +11,7 @@ import io.kvorum.kubelet.desired.QosClass;
 import io.kvorum.kubelet.desired.ResourceAmounts;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.linux.CgroupValues;
+import io.kvorum.model.linux.CgroupUsage;
 import io.kvorum.process.CommandFailed;
 import java.util.List;
 import java.util.stream.Stream;
@@ -28,6 +29,7 @@ public final class PodCgroups {
     private final CpuManager cpus;
     private final IsolationSettings settings;
     private final HugePageLimits hugePages;
+    private final long pidLimit;
 
     /** @param capacity names the huge page sizes, which do not change while the host runs */
     public PodCgroups(
@@ -41,11 +43,21 @@ public final class PodCgroups {
         this.cpus = cpus;
         this.settings = settings;
         this.hugePages = new HugePageLimits(capacity.hugePageKibibytes());
+        this.pidLimit = settings.podMaxPids() == IsolationSettings.AUTOMATIC ? capacity.pids() / 2 : settings.podMaxPids();
     }
 
     /** The cgroup parent of the pod's sandbox. */
     public String path(Pod pod) {
         return cgroups.driver().path(name(pod));
+    }
+
+    public CgroupUsage usage(Pod pod) {
+        return cgroups.files().usage(path(pod));
+    }
+
+    /** Returns true if the pod has used up the automatic limit. With a limit that the administrator has set, a pod is left to cope. */
+    public boolean leaksProcesses(Pod pod) {
+        return settings.podMaxPids() == IsolationSettings.AUTOMATIC && usage(pod).tasks() >= pidLimit * 95 / 100;
     }
 
     /**
@@ -58,7 +70,7 @@ public final class PodCgroups {
                 amounts.cpuRequestMilli(), cpus.hasQuota(pod) ? amounts.cpuLimitMilli() : 0, amounts.memoryLimit());
         try {
             classes.ensureCreated();
-            cgroups.apply(name(pod), values.withLimits(settings.podMaxPids(), hugePages.ofPod(pod)));
+            cgroups.apply(name(pod), values.withLimits(pidLimit, hugePages.ofPod(pod)));
         } catch (CommandFailed failure) {
             throw new SetupFailed(FAILURE_REASON, "unable to ensure pod container exists: " + failure.getMessage());
         }

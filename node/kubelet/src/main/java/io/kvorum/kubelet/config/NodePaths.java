@@ -110,6 +110,10 @@ public record NodePaths(Path agent, Path kubelet, Path run, Path podLogs, Path c
         return agent.resolveSibling("replicated");
     }
 
+    public Path volumeHolds() {
+        return NodeFile.VOLUME_HOLDS.inAgent(agent);
+    }
+
     public Path imagePlan() {
         return NodeFile.IMAGE_PLAN.inAgent(agent);
     }

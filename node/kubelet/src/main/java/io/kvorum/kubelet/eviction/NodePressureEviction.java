@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,7 @@ public final class NodePressureEviction {
      * @param usage measures the pods' usage of a resource
      * @param news records node events by reason and message
      * @param evictions counts evicted pods by signal
+     * @param onEviction receives the pod and the resource
      */
     public record Parts(
             Supplier<Pressure> pressure,
@@ -49,7 +51,8 @@ public final class NodePressureEviction {
             Usage usage,
             PodEvictor evictor,
             News news,
-            Counters evictions) {}
+            Counters evictions,
+            BiConsumer<Pod, String> onEviction) {}
 
     /** Measures the pods' usage of a resource. */
     @FunctionalInterface
@@ -89,14 +92,8 @@ public final class NodePressureEviction {
         worst.ifPresent(shortage -> evictOne(shortage, now));
     }
 
-    /**
-     * Returns the most urgent shortage that causes an eviction, if any. PID pressure causes no eviction, because the runtime does not
-     * report processes by pod.
-     */
     private Optional<Shortage> worst() {
-        return parts.pressure().get().due().stream()
-                .filter(shortage -> shortage.signal() != EvictionSignal.PIDS)
-                .findFirst();
+        return parts.pressure().get().due().stream().findFirst();
     }
 
     private boolean isWaiting(Instant now) {
@@ -121,14 +118,14 @@ public final class NodePressureEviction {
     private void evictOne(Shortage shortage, Instant now) {
         List<Pod> pods =
                 parts.pods().get().stream().filter(PodUsage::isEvictable).toList();
-        List<PodUsage> order = parts.usage().of(shortage.signal(), pods).stream()
-                .filter(usage -> helps(shortage.signal(), usage))
+        List<PodUsage> order = worthEvicting(shortage, parts.usage().of(shortage.signal(), pods)).stream()
                 .sorted(PodUsage.FIRST_TO_GO)
                 .toList();
         for (PodUsage usage : order) {
             Pod pod = usage.pod();
             String message = message(shortage, usage);
             if (parts.evictor().evict(pod, grace(shortage, pod), message)) {
+                parts.onEviction().accept(pod, shortage.signal().resource());
                 parts.evictions().increment(shortage.signal().text());
                 leaving = Optional.of(new Leaving(pod.getMetadata().getUid(), now.plus(LONGEST_END)));
                 LOG.atWarn()
@@ -149,8 +146,20 @@ public final class NodePressureEviction {
         }
     }
 
-    private static boolean helps(EvictionSignal signal, PodUsage usage) {
-        return !signal.isInBytes() || signal == EvictionSignal.MEMORY || usage.used() >= WORTHWHILE_BYTES;
+    /**
+     * Returns the pods that can end the shortage together. If they cannot, only a pod that is a large part of it is returned, because it
+     * may still be growing. The kernel would kill pods that memory eviction spares, so all of those are returned.
+     */
+    private static List<PodUsage> worthEvicting(Shortage shortage, List<PodUsage> all) {
+        if (shortage.signal() == EvictionSignal.MEMORY) {
+            return all;
+        }
+        long missing = shortage.missing();
+        long least = Math.max(shortage.signal().isInBytes() ? WORTHWHILE_BYTES : 1, missing / 20);
+        List<PodUsage> relevant = all.stream().filter(usage -> usage.used() >= least).toList();
+        return relevant.stream().mapToLong(PodUsage::used).sum() >= missing
+                ? relevant
+                : relevant.stream().filter(usage -> usage.used() >= missing / 4).toList();
     }
 
     /** Returns the grace period for evicting the pod, which is zero for a hard threshold. */

@@ -3,10 +3,12 @@ package io.kvorum.kubelet.eviction;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.runtime.ContainerStats;
+import io.kvorum.kubelet.cgroup.PodCgroups;
 import io.kvorum.kubelet.config.EvictionSignal;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.desired.PodRef;
 import io.kvorum.kubelet.pod.runtime.PodLabels;
+import io.kvorum.kubelet.pod.runtime.RunningContainer;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -17,55 +19,43 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Measures the pods' usage of a resource. It walks their files, so use it only under pressure. Thread-safe. */
 public final class PodUsageMeter implements NodePressureEviction.Usage {
     private final CriClient cri;
     private final NodePaths paths;
+    private final PodCgroups cgroups;
 
-    public PodUsageMeter(CriClient cri, NodePaths paths) {
+    public PodUsageMeter(CriClient cri, NodePaths paths, PodCgroups cgroups) {
         this.cri = cri;
         this.paths = paths;
+        this.cgroups = cgroups;
     }
 
     @Override
     public List<PodUsage> of(EvictionSignal signal, List<Pod> pods) {
-        Map<String, Long> byContainers = new HashMap<>();
-        for (ContainerStats stats : cri.containerStats()) {
-            PodLabels.podOf(stats.getAttributes().getLabelsMap())
-                    .ifPresent(pod -> byContainers.merge(pod.uid(), used(signal, stats), Long::sum));
-        }
-        return pods.stream()
-                .map(pod -> PodUsage.of(
-                        pod,
-                        signal,
-                        byContainers.getOrDefault(pod.getMetadata().getUid(), 0L) + ofFiles(signal, PodRef.of(pod))))
-                .toList();
-    }
-
-    private static long used(EvictionSignal signal, ContainerStats stats) {
-        return switch (signal) {
-            case MEMORY -> stats.getMemory().getWorkingSetBytes().getValue();
-            case NODE_DISK, IMAGE_DISK ->
-                stats.getWritableLayer().getUsedBytes().getValue();
+        ToLongFunction<Pod> used = switch (signal) {
+            case MEMORY -> pod -> cgroups.usage(pod).workingSetBytes();
+            case PIDS -> pod -> cgroups.usage(pod).tasks();
+            case NODE_DISK, IMAGE_DISK -> onDisk(RunningContainer::layerBytes, BasicFileAttributes::size);
             case NODE_INODES, IMAGE_INODES ->
-                stats.getWritableLayer().getInodesUsed().getValue();
-            case PIDS -> 0;
+                onDisk(container -> container.stats().getWritableLayer().getInodesUsed().getValue(), _ -> 1);
         };
+        return pods.stream().map(pod -> PodUsage.of(pod, signal, used.applyAsLong(pod))).toList();
     }
 
-    /** The usage of the pod's logs and ephemeral volumes. */
-    private long ofFiles(EvictionSignal signal, PodRef pod) {
-        ToLongFunction<BasicFileAttributes> count = switch (signal) {
-            case MEMORY, PIDS -> file -> 0;
-            case NODE_DISK, IMAGE_DISK -> BasicFileAttributes::size;
-            case NODE_INODES, IMAGE_INODES -> file -> 1;
+    /** Counts the writable layers, the logs and the ephemeral volumes. */
+    private ToLongFunction<Pod> onDisk(ToLongFunction<RunningContainer> ofLayer, ToLongFunction<BasicFileAttributes> ofFile) {
+        Map<String, Long> layers = RunningContainer.list(cri).stream()
+                .collect(Collectors.groupingBy(container -> container.pod().uid(), Collectors.summingLong(ofLayer)));
+        return pod -> {
+            PodRef ref = PodRef.of(pod);
+            return layers.getOrDefault(ref.uid(), 0L)
+                    + sum(paths.pod(ref.uid()).resolve("volumes/kubernetes.io~empty-dir"), ofFile)
+                    + sum(paths.podLogs().resolve(ref.fullName()), ofFile);
         };
-        return signal == EvictionSignal.MEMORY || signal == EvictionSignal.PIDS
-                ? 0
-                : sum(paths.pod(pod.uid()).resolve("volumes/kubernetes.io~empty-dir"), count)
-                        + sum(paths.podLogs().resolve(pod.fullName()), count);
     }
 
     /**

@@ -19,6 +19,11 @@ public record Pressure(Set<EvictionSignal.Condition> conditions, List<Shortage> 
         EvictionSignal signal() {
             return threshold.signal();
         }
+
+        /** The amount that would end the pressure. */
+        long missing() {
+            return threshold.least().in(level.capacity()) + threshold.reclaim().in(level.capacity()) - level.available();
+        }
     }
 
     /** The available amount and the capacity of a resource; both zero if unknown. */

@@ -16,8 +16,8 @@ import java.util.function.Function;
 
 /** Measures the node's resource pressure. Thread-safe, and cheap enough to call every second. */
 public final class PressureGauge {
-    /** The interval between inode counts. Inodes run out slowly. */
-    private static final Duration INODE_LOOK = Duration.ofMinutes(1);
+    /** The interval between inode counts. */
+    private static final Duration INODE_LOOK = Duration.ofSeconds(5);
 
     private final NodePaths paths;
     private final HostInfo machine;
@@ -45,7 +45,7 @@ public final class PressureGauge {
         Instant now = clock.instant();
         Map<EvictionSignal, Level> levels = new EnumMap<>(EvictionSignal.class);
         levels.put(EvictionSignal.MEMORY, new Level(machine.memoryAvailableBytes(), machine.memoryBytes()));
-        levels.put(EvictionSignal.PIDS, new Level(machine.largestPid() - machine.processes(), machine.largestPid()));
+        levels.put(EvictionSignal.PIDS, new Level(machine.podPids() - machine.processes(), machine.largestPid()));
         // The data directory may be on a separate disk, and etcd fails when that disk is full.
         levels.put(EvictionSignal.NODE_DISK, disk(paths.kubelet()).scarcer(disk(paths.agent())));
         levels.put(EvictionSignal.IMAGE_DISK, disk(paths.containerdRoot()));

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.linux;
 
+import io.kvorum.model.linux.CgroupUsage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -55,6 +56,10 @@ public final class Cgroups {
         List<String> events = words(file(path, "memory.events"));
         int key = events.indexOf("oom_kill");
         return key < 0 ? 0 : Long.parseLong(events.get(key + 1));
+    }
+
+    public CgroupUsage usage(String path) {
+        return new CgroupUsage(root, path);
     }
 
     /** Creates or updates a cgroup. Values for controllers that the kernel lacks are skipped. */

@@ -1,6 +1,6 @@
 package io.kvorum.kubelet.linux;
 
-import io.kvorum.model.linux.ProcFile;
+import io.kvorum.model.linux.HostResources;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -82,24 +82,27 @@ public final class HostInfo {
     }
 
     public long memoryBytes() {
-        return ProcFile.MEMINFO.bytes("MemTotal").orElse(0L);
+        return HostResources.LOCAL.memoryBytes();
     }
 
     public long memoryAvailableBytes() {
-        return ProcFile.MEMINFO.bytes("MemAvailable").orElse(0L);
+        return HostResources.LOCAL.availableBytes().orElse(0L);
     }
 
     /** The host's PID limit. */
     public long largestPid() {
-        return read("/proc/sys/kernel/pid_max").map(Long::parseLong).orElse(32768L);
+        return HostResources.LOCAL.maxTasks();
+    }
+
+    /** The processes and threads that are not reserved for Kvorum, containerd with its shims, and the system. */
+    public long podPids() {
+        long all = largestPid();
+        return all - Math.min(all / 2, Math.clamp(all / 5, 300, 4096));
     }
 
     /** The number of processes and threads. */
     public long processes() {
-        return read("/proc/loadavg")
-                .map(text -> text.split(" ")[3])
-                .map(pair -> Long.parseLong(pair.substring(pair.indexOf('/') + 1)))
-                .orElse(0L);
+        return HostResources.LOCAL.tasks();
     }
 
     /** The total busy CPU time since boot. */

@@ -19,6 +19,12 @@ record ClaimUse(String claim, boolean readOnly, boolean asDirectory, boolean asD
                         .anyMatch(device -> device.getName().equals(volume.getName())));
     }
 
+    static boolean isWritten(Pod pod, Volume volume) {
+        return containers(pod)
+                .flatMap(container -> container.getVolumeMounts().stream())
+                .anyMatch(mount -> mount.getName().equals(volume.getName()) && !Boolean.TRUE.equals(mount.getReadOnly()));
+    }
+
     static Stream<Container> containers(Pod pod) {
         return Stream.concat(pod.getSpec().getInitContainers().stream(), pod.getSpec().getContainers().stream());
     }

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -37,6 +38,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -74,6 +76,7 @@ public final class PodVolumes {
     private final Map<String, SortedMap<String, PreparedVolume>> known = new ConcurrentHashMap<>();
 
     private final ClaimDirectories claimDirectories = new ClaimDirectories();
+    private final VolumeHolds holds;
 
     /** The providers of CSI and image volumes, and the meters of all volumes. */
     public record Sources(CsiMounter drivers, ImageVolumes images, VolumeMeters meters) {}
@@ -91,6 +94,11 @@ public final class PodVolumes {
         this.mounts = mounts;
         this.meters = sources.meters();
         this.clock = clock;
+        this.holds = new VolumeHolds(paths.volumeHolds());
+    }
+
+    public VolumeHolds holds() {
+        return holds;
     }
 
     /** Sets up all volumes of a pod that has no running container, after checking that they are allowed on this node. */
@@ -159,6 +167,7 @@ public final class PodVolumes {
         }
         known.put(uid, places);
         claimDirectories.keep(fields.pod(), places);
+        claimDirectories.localOf(uid).forEach(holds::requireNone);
         return places;
     }
 
@@ -310,14 +319,18 @@ public final class PodVolumes {
     }
 
     private PreparedVolume claimed(Pod pod, Volume volume, ClaimUse use, Stage stage) throws IOException {
-        var isRelabelled = new AtomicBoolean();
+        var found = new AtomicReference<PersistentVolume>();
         Consumer<PersistentVolume> bound = persistent -> {
-            isRelabelled.set(ClaimedVolumes.isRelabelled(persistent, use));
+            found.set(persistent);
             VolumePlugins.of(persistent)
                     .ifPresent(plugin -> meters.desire(pod.getMetadata().getUid(), volume.getName(), plugin));
         };
         Path place = stage == Stage.BEGINS ? claims.setUp(pod, use, bound) : claims.find(pod, use, bound);
-        return new PreparedVolume(place, use.readOnly(), isRelabelled.get());
+        PersistentVolume persistent = Objects.requireNonNull(found.get());
+        if (!use.readOnly() && ClaimUse.isWritten(pod, volume)) {
+            LocalClaim.of(pod, use.claim(), persistent, place).ifPresent(claimDirectories::keep);
+        }
+        return new PreparedVolume(place, use.readOnly(), ClaimedVolumes.isRelabelled(persistent, use));
     }
 
     private Path fromApi(Volume volume, PodFields fields, Stage stage, ProjectionBudget budget) throws IOException {

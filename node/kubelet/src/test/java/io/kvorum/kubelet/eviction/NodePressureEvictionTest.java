@@ -49,7 +49,8 @@ class NodePressureEvictionTest {
                     (pod, grace, message) ->
                             acts.add(pod.getMetadata().getUid() + " " + grace.toSeconds() + " " + message),
                     (reason, message) -> {},
-                    evictions));
+                    evictions,
+(_, _) -> {}));
 
     @Test
     void podsAboveTheirRequestAreEvictedFirstThenByPriority() {
@@ -148,6 +149,39 @@ class NodePressureEvictionTest {
         pressure = shortOf(EvictionSignal.NODE_DISK, Optional.empty());
         eviction.step(START);
         assertThat(acts).containsExactly("images");
+    }
+
+    @Test
+    void podsThatCannotEndTheDiskPressureAreNotEvicted() {
+        pod("till", 0, 0, 3);
+        pod("labels", 0, 0, 2);
+        pressure = shortOf(EvictionSignal.NODE_DISK, Optional.empty());
+
+        eviction.step(START);
+
+        assertThat(acts).containsExactly("images");
+    }
+
+    @Test
+    void aSmallPodIsSparedForALargeOneWithAHigherPriority() {
+        pod("till", 0, 0, 2);
+        pod("recorder", 1000, 0, 300);
+        pressure = shortOf(EvictionSignal.NODE_DISK, Optional.empty());
+
+        eviction.step(START);
+
+        assertThat(acts).last().asString().startsWith("recorder ");
+    }
+
+    @Test
+    void thePodWithTheMostProcessesIsEvicted() {
+        pod("till", 0, 0, 10);
+        pod("leak", 0, 0, 300);
+        pressure = shortOf(EvictionSignal.PIDS, Optional.empty());
+
+        eviction.step(START);
+
+        assertThat(acts).singleElement().asString().startsWith("leak 0 The node was low on resource: pids");
     }
 
     private void pod(String uid, int priority, long requestedMebibytes, long usedMebibytes) {

@@ -1,6 +1,6 @@
 package io.kvorum.status.doctor.probe;
 
-import io.kvorum.model.linux.ProcFile;
+import io.kvorum.model.linux.HostResources;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.nodestate.NodeFile;
 import io.kvorum.snapshots.restore.LocalSnapshots;
@@ -41,7 +41,7 @@ public final class HostProbe {
     public static HostFacts measure(HostPlan plan) {
         HostPlan.Datastore datastore = plan.datastore();
         var disks = BoundedCall.start(LIMIT, () -> disks(plan));
-        var memory = BoundedCall.start(LIMIT, () -> new HostFacts.Memory(meminfo("MemAvailable"), meminfo("MemTotal")));
+        var memory = BoundedCall.start(LIMIT, HostProbe::memory);
         var uplink = BoundedCall.start(LIMIT, () -> uplink(plan.address()));
         if (datastore == null) {
             return new HostFacts(Fact.await(disks), Fact.await(memory), Fact.await(uplink), null, null);
@@ -70,10 +70,9 @@ public final class HostProbe {
         return disks;
     }
 
-    private static long meminfo(String field) throws IOException {
-        return ProcFile.MEMINFO
-                .bytes(field)
-                .orElseThrow(() -> new IOException("cannot read " + field + " from /proc/meminfo"));
+    private static HostFacts.Memory memory() throws IOException {
+        HostResources host = HostResources.LOCAL;
+        return new HostFacts.Memory(host.availableBytes().orElseThrow(() -> new IOException("cannot read /proc/meminfo")), host.memoryBytes());
     }
 
     static HostFacts.Uplink uplink(String address) throws IOException {

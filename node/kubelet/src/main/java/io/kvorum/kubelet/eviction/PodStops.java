@@ -1,0 +1,89 @@
+package io.kvorum.kubelet.eviction;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.client.ObjectKey;
+import io.kvorum.client.event.EventRecorder;
+import io.kvorum.cri.CriClient;
+import io.kvorum.cri.CriException;
+import io.kvorum.kubelet.pod.runtime.PodLabels;
+import io.kvorum.model.health.NodeProblem;
+import io.kvorum.model.health.ProblemKind;
+import io.kvorum.model.task.Threads;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stops the containers of a pod that endangers its node, and reports the recent stops and evictions. Thread-safe. */
+public final class PodStops {
+    private static final Logger LOG = LoggerFactory.getLogger(PodStops.class);
+    private static final long REPORTED_NANOS = Duration.ofHours(1).toNanos();
+    private static final int MAX_REPORTED = 3;
+    private static final long DEFAULT_GRACE_SECONDS = 30;
+
+    private record Stop(String text, long nanos) {}
+
+    private final CriClient cri;
+    private final EventRecorder events;
+    /** Newest first. Guarded by {@code this}. */
+    private final Deque<Stop> recent = new ArrayDeque<>();
+
+    public PodStops(CriClient cri, EventRecorder events) {
+        this.cri = cri;
+        this.events = events;
+    }
+
+    /**
+     * Returns without waiting. The pod stays, and its restart policy applies.
+     *
+     * @param cause a clause
+     */
+    public void stop(Pod pod, Duration longestGrace, String reason, String cause) {
+        LOG.atWarn()
+                .addKeyValue("pod", ObjectKey.of(pod))
+                .addKeyValue("reason", cause)
+                .log("stopping the containers of a pod to protect the node");
+        events.warning(pod, reason, "Stopping the containers, because " + cause);
+        Duration grace = Duration.ofSeconds(Math.min(
+                longestGrace.toSeconds(),
+                Objects.requireNonNullElse(pod.getSpec().getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS)));
+        cri.listContainers(Map.of(PodLabels.POD_UID, pod.getMetadata().getUid()))
+                .forEach(container -> Threads.start("pod-stop", () -> stop(container.getId(), grace)));
+    }
+
+    private void stop(String container, Duration grace) {
+        try {
+            cri.stopContainer(container, grace);
+        } catch (CriException failure) {
+            LOG.atWarn()
+                    .addKeyValue("container", container)
+                    .addKeyValue("reason", failure.reason())
+                    .log("failed to stop a container that endangers the node");
+        }
+    }
+
+    /** Adds the pod to {@link #problems} for an hour. */
+    public synchronized void report(Pod pod, String resource) {
+        String text = "%s (%s)".formatted(ObjectKey.of(pod), resource);
+        recent.removeIf(stop -> stop.text().equals(text));
+        recent.addFirst(new Stop(text, System.nanoTime()));
+        if (recent.size() > MAX_REPORTED) {
+            recent.removeLast();
+        }
+    }
+
+    public synchronized List<NodeProblem> problems() {
+        recent.removeIf(stop -> System.nanoTime() - stop.nanos() > REPORTED_NANOS);
+        return recent.isEmpty()
+                ? List.of()
+                : List.of(new NodeProblem(
+                        ProblemKind.POD_STOPPED,
+                        "pods were stopped or evicted in the last hour, because they used too much of a resource: "
+                                + recent.stream().map(Stop::text).collect(Collectors.joining(", "))));
+    }
+}
