@@ -66,8 +66,10 @@ final class CopyEndpoint implements Endpoint {
     }
 
     private Holding.Content dated(Holding.Content content, ImagePlan.Key key) {
-        return content.importedAt(
-                content.importMillis() > 0 ? content.importMillis() : kept.importMillis(key, content.version()));
+        if (content.importMillis() > 0) {
+            kept.noteOwnImport(key, Optional.of(content));
+        }
+        return content.importedAt(kept.importMillis(key, content.version()));
     }
 
     private Optional<Holding.Content> anyVersion(ImagePlan.Key key) {

@@ -63,11 +63,13 @@ final class CopyFinder implements SiteImages {
         if (own.isEmpty()) {
             return Optional.empty();
         }
+        kept.noteOwnImport(key, own);
+        long ownMillis = kept.importMillis(key, own.get().version());
         List<PeerImages.Peer> trusted = site.peers().ask(sources(key), key, null).stream()
-                .filter(peer -> peer.trustedImportMillis() > own.get().importMillis())
+                .filter(peer -> peer.trustedImportMillis() > ownMillis)
                 .toList();
         return latestImport(key, trusted, true)
-                .filter(run -> kept.importMillis(key, run.version()) > own.get().importMillis()
+                .filter(run -> kept.importMillis(key, run.version()) > ownMillis
                         && !run.version().equals(own.get().version()))
                 .map(run -> copyOf(pod, key, run));
     }

@@ -245,6 +245,7 @@ public final class ImageCopies implements AutoCloseable {
     private void report() throws InterruptedException {
         ImagePlan plan = kept.plan();
         for (ImagePlan.Wanted wanted : plan.wanted()) {
+            kept.noteOwnImport(wanted.key(), local.describe(wanted.key()));
             finder.lastRun(wanted.key())
                     .filter(run -> local.has(wanted.key(), run.version()))
                     .ifPresent(run -> kept.keep(wanted.key(), run));

@@ -8,6 +8,7 @@ import io.kvorum.http.client.ServerJson;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,8 +47,11 @@ final class KeptImages {
 
     private final Path file;
     private final SequencedMap<ImagePlan.Key, ImagePlan.Run> runs = new LinkedHashMap<>();
-    /** The times at which trusted nodes imported the copied images, by name and ID. */
+    /** The times at which trusted nodes imported images, by name and ID. */
     private final SequencedMap<String, Long> imports = new LinkedHashMap<>();
+
+    /** The runtime's time of each name when this process first saw it. */
+    private final Map<String, Long> firstSeen = new HashMap<>();
 
     private volatile ImagePlan plan = ImagePlan.UNKNOWN;
     /** Belongs to the caller of {@link #save}. */
@@ -131,11 +135,26 @@ final class KeptImages {
 
     synchronized void noteImport(ImagePlan.Key key, ImageVersion version, long millis) {
         if (millis > 0) {
-            imports.putLast(importName(key, version), millis);
+            imports.putLast(importName(key, version), Math.max(millis, importMillis(key, version)));
         }
         if (imports.size() > MAX_ENTRIES) {
             imports.pollFirstEntry();
         }
+    }
+
+    /**
+     * Notes the import that has the key's name on this node. At a start, a repair may have imported a known image again, which does not
+     * make it the latest.
+     */
+    synchronized void noteOwnImport(ImagePlan.Key key, Optional<Holding.Content> named) {
+        if (firstSeen.size() > MAX_ENTRIES) {
+            firstSeen.clear();
+        }
+        long millis = named.map(Holding.Content::importMillis).orElse(0L);
+        boolean isSinceStart = firstSeen.computeIfAbsent(key.image(), _ -> millis) != millis;
+        named.map(Holding.Content::version)
+                .filter(version -> isSinceStart || importMillis(key, version) == 0)
+                .ifPresent(version -> noteImport(key, version, millis));
     }
 
     /** Returns 0 if the time is unknown. */

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.client.image.ImagePlan;
 import io.kvorum.client.image.ImageVersion;
+import io.kvorum.cri.ImageRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +41,21 @@ class KeptImagesTest {
         assertThat(open().plan()).isEqualTo(new ImagePlan(false, List.of(wanted.with(null)), List.of()));
         assertThat(open().of(KEY)).contains(new ImagePlan.Run(VERSION, "2", true));
         assertThat(directory.resolve("plan")).content().doesNotContain("password");
+    }
+
+    @Test
+    void aRepairAtAStartDoesNotRenewAnImportButAnAdministratorDoes() {
+        var image = new Holding.Content(VERSION, new ImageRecords.Target("", VERSION.digest()), false, true, 1);
+        KeptImages before = open();
+        before.noteOwnImport(KEY, Optional.of(image));
+        before.save();
+        KeptImages after = open();
+
+        after.noteOwnImport(KEY, Optional.of(image.importedAt(2)));
+        assertThat(after.importMillis(KEY, VERSION)).isEqualTo(1);
+
+        after.noteOwnImport(KEY, Optional.of(image.importedAt(3)));
+        assertThat(after.importMillis(KEY, VERSION)).isEqualTo(3);
     }
 
     @ParameterizedTest
