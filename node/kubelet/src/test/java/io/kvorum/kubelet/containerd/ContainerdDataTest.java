@@ -77,7 +77,7 @@ class ContainerdDataTest {
     @ParameterizedTest
     @CsvSource({
         "'', go.etcd.io/bbolt.(*Cursor).search, 1",
-        "'', main.serve, 0",
+        "'', github.com/containerd/containerd/v2/core/metadata.update, 0",
         "'level=info msg=\"starting containerd\"', go.etcd.io/bbolt.(*Cursor).search, 0"
     })
     void aCrashInTheDatabaseLibraryCausesOneReset(String laterLine, String frame, int expected) throws IOException {
@@ -87,7 +87,9 @@ class ContainerdDataTest {
                 panic: assertion failed: Page expected to be: 113, but self identifies as 0
 
                 goroutine 1 [running]:
+                bytes.Compare(0xc002)
                 %s(0xc000)
+                go.etcd.io/bbolt.(*DB).Update(0xc001)
 
                 goroutine 2 [semacquire]:
                 go.etcd.io/bbolt.(*DB).Begin(0xc001)
