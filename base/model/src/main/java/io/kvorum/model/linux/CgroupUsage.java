@@ -12,15 +12,20 @@ import java.util.Optional;
 public record CgroupUsage(Path root, String path) {
     /** Includes the files of memory volumes, also after the container that wrote them has ended. */
     public long workingSetBytes() {
-        long used = v2("memory.current")
-                .value()
-                .or(() -> v1("memory", "memory.usage_in_bytes").value())
-                .orElse(0L);
-        long inactive = v2("memory.stat")
-                .number("inactive_file")
-                .or(() -> v1("memory", "memory.stat").number("total_inactive_file"))
-                .orElse(0L);
-        return Math.max(0, used - inactive);
+        return Math.max(0, usedBytes() - statistic("inactive_file"));
+    }
+
+    /** Omits all caches, as the kernel's MemAvailable does. */
+    long unreclaimableBytes() {
+        return Math.max(0, workingSetBytes() - statistic("active_file") - statistic("slab_reclaimable"));
+    }
+
+    private long usedBytes() {
+        return v2("memory.current").value().or(() -> v1("memory", "memory.usage_in_bytes").value()).orElse(0L);
+    }
+
+    private long statistic(String name) {
+        return v2("memory.stat").number(name).or(() -> v1("memory", "memory.stat").number("total_" + name)).orElse(0L);
     }
 
     public long tasks() {

@@ -20,7 +20,7 @@ public record HostResources(Path proc, Path cgroups) {
     }
 
     public Optional<Long> availableBytes() {
-        Optional<Long> ofCgroup = memoryLimit().map(limit -> Math.max(0, limit - root().workingSetBytes()));
+        Optional<Long> ofCgroup = memoryLimit().map(limit -> Math.max(0, limit - root().unreclaimableBytes()));
         return Stream.concat(meminfo("MemAvailable").stream(), ofCgroup.stream())
                 .min(Long::compare);
     }

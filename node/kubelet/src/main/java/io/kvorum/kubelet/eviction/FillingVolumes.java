@@ -37,6 +37,7 @@ public final class FillingVolumes implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration URGENT_INTERVAL = Duration.ofMillis(200);
     private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(5);
 
     /**
      * @param directories those whose file systems the node needs
@@ -56,6 +57,8 @@ public final class FillingVolumes implements AutoCloseable {
             .expecting(IOException.class, UncheckedIOException.class, CriException.class)
             .backoff(INTERVAL, INTERVAL)
             .build(this::step);
+
+    private long repeatNanos = System.nanoTime();
 
     public FillingVolumes(Disks disks, Supplier<List<LocalClaim>> claims, VolumeHolds holds, PodStops stops) {
         this.disks = disks;
@@ -84,7 +87,16 @@ public final class FillingVolumes implements AutoCloseable {
         } else {
             watch(written);
         }
+        repeatStops();
         holds.save();
+    }
+
+    /** A stop can fail or be interrupted, and a container can be starting at that moment. */
+    private void repeatStops() {
+        if (System.nanoTime() - repeatNanos >= 0) {
+            claims.get().stream().filter(claim -> holds.of(claim).isPresent()).forEach(claim -> stops.stopRunning(claim.pod(), Duration.ZERO));
+            repeatNanos = System.nanoTime() + REPEAT_INTERVAL.toNanos();
+        }
     }
 
     private boolean hasEnded(VolumeHolds.Hold hold, Path volume) {
@@ -120,7 +132,7 @@ public final class FillingVolumes implements AutoCloseable {
             return;
         }
         Map<Path, Long> allowed = written.stream()
-                .collect(Collectors.toMap(LocalClaim::path, claim -> isInodes ? 0 : claim.sizeBytes(), Math::max));
+                .collect(Collectors.toMap(LocalClaim::path, claim -> isInodes ? (long) ((double) claim.sizeBytes() / disk.totalBytes() * disk.totalInodes()) : claim.sizeBytes(), Math::max));
         growths.computeIfAbsent(resource, _ -> new VolumeGrowth(volume -> measure(volume, isInodes)))
                 .step(level(directory, disk, isInodes), threshold, allowed, System.nanoTime())
                 .ifPresent(cause -> stop(
@@ -158,8 +170,10 @@ public final class FillingVolumes implements AutoCloseable {
                 isInodes,
                 cause.neededFree(),
                 text));
-        writers.forEach(
-                writer -> stops.stop(writer.pod(), cause.timeLeft().dividedBy(2), "VolumeFillsDisk", text));
+        for (LocalClaim writer : writers) {
+            Duration grace = stops.stop(writer.pod(), cause.timeLeft().dividedBy(2), "VolumeFillsDisk", text);
+            repeatNanos = System.nanoTime() + grace.plus(INTERVAL).toNanos();
+        }
     }
 
     public List<NodeProblem> problems() {

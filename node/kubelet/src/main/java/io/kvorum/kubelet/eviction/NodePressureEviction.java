@@ -75,7 +75,7 @@ public final class NodePressureEviction {
 
     /** Runs one eviction step. Call it periodically. */
     public void step(Instant now) {
-        Optional<Shortage> worst = worst();
+        Optional<Shortage> worst = parts.pressure().get().due().stream().findFirst();
         if (worst.isEmpty()) {
             isHelplessTold = false;
             return;
@@ -87,13 +87,15 @@ public final class NodePressureEviction {
         parts.news().warn("EvictionThresholdMet", "Attempting to reclaim " + resource);
         if (worst.get().signal().condition() == EvictionSignal.Condition.DISK) {
             parts.images().run();
-            worst = worst();
         }
-        worst.ifPresent(shortage -> evictOne(shortage, now));
-    }
-
-    private Optional<Shortage> worst() {
-        return parts.pressure().get().due().stream().findFirst();
+        // A shortage that no eviction can end must not hide the next one.
+        List<Shortage> due = parts.pressure().get().due();
+        if (!due.isEmpty() && due.stream().noneMatch(shortage -> evictOne(shortage, now)) && !isHelplessTold) {
+            isHelplessTold = true;
+            LOG.atWarn()
+                    .addKeyValue("resource", due.getFirst().signal().resource())
+                    .log("the node is under resource pressure, but no pod can be evicted to relieve it");
+        }
     }
 
     private boolean isWaiting(Instant now) {
@@ -115,7 +117,7 @@ public final class NodePressureEviction {
                                         && status.getState().getRunning() != null));
     }
 
-    private void evictOne(Shortage shortage, Instant now) {
+    private boolean evictOne(Shortage shortage, Instant now) {
         List<Pod> pods =
                 parts.pods().get().stream().filter(PodUsage::isEvictable).toList();
         List<PodUsage> order = worthEvicting(shortage, parts.usage().of(shortage.signal(), pods)).stream()
@@ -135,15 +137,10 @@ public final class NodePressureEviction {
                                         + pod.getMetadata().getName())
                         .addKeyValue("why", message)
                         .log("evicted a pod");
-                return;
+                return true;
             }
         }
-        if (!isHelplessTold) {
-            isHelplessTold = true;
-            LOG.atWarn()
-                    .addKeyValue("resource", shortage.signal().resource())
-                    .log("the node is under resource pressure, but no pod can be evicted to relieve it");
-        }
+        return false;
     }
 
     /**

@@ -5,6 +5,7 @@ import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
+import io.kvorum.cri.runtime.ContainerState;
 import io.kvorum.kubelet.pod.runtime.PodLabels;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
@@ -39,11 +40,11 @@ public final class PodStops {
     }
 
     /**
-     * Returns without waiting. The pod stays, and its restart policy applies.
+     * Returns the grace period, without waiting. The pod stays, and its restart policy applies.
      *
      * @param cause a clause
      */
-    public void stop(Pod pod, Duration longestGrace, String reason, String cause) {
+    public Duration stop(Pod pod, Duration longestGrace, String reason, String cause) {
         LOG.atWarn()
                 .addKeyValue("pod", ObjectKey.of(pod))
                 .addKeyValue("reason", cause)
@@ -52,7 +53,13 @@ public final class PodStops {
         Duration grace = Duration.ofSeconds(Math.min(
                 longestGrace.toSeconds(),
                 Objects.requireNonNullElse(pod.getSpec().getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS)));
-        cri.listContainers(Map.of(PodLabels.POD_UID, pod.getMetadata().getUid()))
+        stopRunning(pod, grace);
+        return grace;
+    }
+
+    void stopRunning(Pod pod, Duration grace) {
+        cri.listContainers(Map.of(PodLabels.POD_UID, pod.getMetadata().getUid())).stream()
+                .filter(container -> container.getState() == ContainerState.CONTAINER_RUNNING)
                 .forEach(container -> Threads.start("pod-stop", () -> stop(container.getId(), grace)));
     }
 

@@ -33,7 +33,7 @@ final class VolumeGrowth {
      */
     record Cause(Path path, long used, long neededFree, Duration timeLeft) {}
 
-    private record Sample(long used, long free) {}
+    private record Sample(long used, long free, long nanos) {}
 
     private static final class History {
         @Nullable
@@ -46,15 +46,22 @@ final class VolumeGrowth {
         Future<Long> running;
 
         long startFree;
+        long startNanos;
 
         long used() {
             return last == null ? 0 : last.used();
         }
 
-        boolean isGrowing() {
+        /** Returns false also if the disk has lost much more since the samples than between them. */
+        boolean isGrowing(long free) {
             return previous != null
                     && last != null
-                    && SHARE * (last.used() - previous.used()) >= previous.free() - last.free();
+                    && SHARE * (last.used() - previous.used()) >= previous.free() - last.free()
+                    && last.free() - free <= 4 * (previous.free() - last.free());
+        }
+
+        double growthPerSecond() {
+            return previous == null || last == null ? 0 : 1e9 * (last.used() - previous.used()) / (last.nanos() - previous.nanos());
         }
     }
 
@@ -86,14 +93,13 @@ final class VolumeGrowth {
         histories.keySet().retainAll(allowed.keySet());
         allowed.keySet()
                 .forEach(path ->
-                        measure(path, histories.computeIfAbsent(path, _ -> new History()), free, increment));
-        long expected = free - STOP_SECONDS * lossPerSecond;
+                        measure(path, histories.computeIfAbsent(path, _ -> new History()), free, increment, nanos));
         Function<Map.Entry<Path, History>, Long> excess =
                 volume -> volume.getValue().used() - allowed.getOrDefault(volume.getKey(), 0L);
         Optional<Cause> cause = histories.entrySet().stream()
-                .filter(volume -> volume.getValue().isGrowing())
+                .filter(volume -> volume.getValue().isGrowing(free))
                 // A volume within its claim may continue for longer.
-                .filter(volume -> expected < threshold + (excess.apply(volume) > 0 ? margin : margin / 6))
+                .filter(volume -> free - STOP_SECONDS * volume.getValue().growthPerSecond() < threshold + (excess.apply(volume) > 0 ? margin : margin / 6))
                 .max(Comparator.comparing(excess))
                 .map(volume -> new Cause(
                         volume.getKey(),
@@ -114,7 +120,7 @@ final class VolumeGrowth {
         }
     }
 
-    private void measure(Path path, History history, long free, long increment) {
+    private void measure(Path path, History history, long free, long increment, long nanos) {
         Future<Long> running = history.running;
         if (running != null) {
             if (!running.isDone()) {
@@ -122,7 +128,7 @@ final class VolumeGrowth {
             }
             history.running = null;
             history.previous = history.last;
-            history.last = new Sample(running.state() == Future.State.SUCCESS ? running.resultNow() : history.used(), history.startFree);
+            history.last = new Sample(running.state() == Future.State.SUCCESS ? running.resultNow() : history.used(), history.startFree, history.startNanos);
         }
         Sample last = history.last;
         if (last != null && free > last.free() + 4 * increment) { // The samples no longer describe the disk.
@@ -130,6 +136,7 @@ final class VolumeGrowth {
             history.last = null;
         } else if (last == null || free <= last.free() - increment) {
             history.startFree = free;
+            history.startNanos = nanos;
             history.running = meter.apply(path);
         }
     }

@@ -1,5 +1,6 @@
 package io.kvorum.kubelet.linux;
 
+import io.kvorum.model.linux.CgroupUsage;
 import io.kvorum.model.linux.HostResources;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads information about the host from /proc, /sys and /etc. Stateless. */
 public final class HostInfo {
@@ -98,6 +100,14 @@ public final class HostInfo {
     public long podPids() {
         long all = largestPid();
         return all - Math.min(all / 2, Math.clamp(all / 5, 300, 4096));
+    }
+
+    /** The number of further processes and threads that pods can start. */
+    public long availablePids() {
+        long ofPods = Stream.of(CgroupDriver.values())
+                .mapToLong(driver -> new CgroupUsage(HostResources.LOCAL.cgroups(), driver.path("/kubepods")).tasks())
+                .sum();
+        return Math.min(largestPid() - processes(), podPids() - ofPods);
     }
 
     /** The number of processes and threads. */

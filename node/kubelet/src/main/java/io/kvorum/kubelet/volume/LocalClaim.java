@@ -8,6 +8,7 @@ import io.kvorum.nodestate.replaced.EntryUsage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,6 +31,9 @@ public record LocalClaim(Pod pod, String name, Path path, long device, long size
 
     /** Identifies the pod and its replacements. It changes with their template, so that a corrected application can start. */
     public String writer() {
-        return ImagePlan.Key.of(pod, "").workload() + "/" + ImagePlan.Run.revisionOf(pod);
+        List<String> programs = ClaimUse.containers(pod)
+                .map(container -> container.getImage() + container.getCommand() + container.getArgs())
+                .toList();
+        return "%s/%s/%x".formatted(ImagePlan.Key.of(pod, "").workload(), ImagePlan.Run.revisionOf(pod), programs.hashCode());
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
@@ -17,6 +18,7 @@ import tools.jackson.core.JacksonException;
 /** The local volumes whose writers must not start, because they were filling the disk. They outlast a reboot. Thread-safe. */
 public final class VolumeHolds {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeHolds.class);
+    private static final int MAX_WRITERS = 100;
 
     /**
      * @param writers see {@link LocalClaim#writer}
@@ -66,8 +68,14 @@ public final class VolumeHolds {
         return holds.stream().filter(hold -> hold.stops(claim)).findFirst();
     }
 
-    /** Replaces an earlier hold of the volume. */
-    public void add(Hold hold) {
+    /** Replaces an earlier hold of the volume, whose most recent writers stay stopped. */
+    public void add(Hold next) {
+        List<String> writers = Stream.concat(Stream.of(next), holds.stream().filter(other -> other.path().equals(next.path())))
+                .flatMap(each -> each.writers().stream())
+                .distinct()
+                .limit(MAX_WRITERS)
+                .toList();
+        var hold = new Hold(next.path(), writers, next.sizeBytes(), next.isOfInodes(), next.neededFree(), next.cause());
         holds.addFirst(hold);
         holds.removeIf(other -> other.path().equals(hold.path()) && !other.equals(hold));
     }

@@ -64,6 +64,16 @@ class VolumeGrowthTest {
     }
 
     @Test
+    void aSlowlyGrowingVolumeIsNotStoppedForABurstOfOtherFiles() {
+        allowed.put(DATABASE, CAPACITY);
+        while (free() > 620) {
+            assertThat(write(DATABASE, 1)).isEmpty();
+        }
+
+        assertThat(fill(OTHER, 30)).isEmpty();
+    }
+
+    @Test
     void aVolumeWithinItsClaimGetsMoreOfTheDisk() {
         fill(RECORDER, 1);
         long freeAtFirstStop = free();

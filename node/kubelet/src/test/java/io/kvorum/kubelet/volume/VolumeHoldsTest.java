@@ -24,6 +24,7 @@ class VolumeHoldsTest {
                   name: %s
                   labels: {pod-template-hash: %3$s}
                   ownerReferences: [{kind: ReplicaSet, name: %2$s-%3$s, controller: true}]
+                spec: {containers: []}
                 """.formatted(pod, workload, revision);
         return new LocalClaim(
                 new KubernetesSerialization().unmarshal(yaml, Pod.class), "shop/video", Path.of("/v"), 1, sizeBytes);
@@ -38,6 +39,7 @@ class VolumeHoldsTest {
         VolumeHolds before = open();
         before.add(new VolumeHolds.Hold(
                 "/v", List.of(claim("first", "recorder", "a", 100).writer()), 100, false, 7, "it was full"));
+        before.add(new VolumeHolds.Hold("/v", List.of("another writer"), 100, false, 7, "it was full"));
         before.save();
 
         assertThatThrownBy(() -> open().requireNone(claim("second", "recorder", "a", 100)))

@@ -135,7 +135,7 @@ class NoisyPodsTest {
         site.run("""
                 cd /sys/fs/cgroup
                 [ -d memory ] && cd memory && set memory.limit_in_bytes total_rss total_shmem || set memory.max anon shmem
-                awk -v a=$2 -v b=$3 '$1 == a || $1 == b { sum += $2 } END { printf "%d", sum + 120 * 2^20 }' memory.stat >$1
+                awk -v a=$2 -v b=$3 '$1 == a || $1 == b { sum += $2 } END { printf "%d", sum + 90 * 2^20 }' memory.stat >$1
                 """);
 
         site.awaitOutput("kubectl get pod cache -o jsonpath={.status.reason}", "Evicted");
