@@ -141,6 +141,9 @@ final class CommandsTestedElsewhere {
         reasons.put("k3s notify test", "NotificationsTest runs it");
         reasons.put("--edge-failover", "ServerConfigTest reads it, and EdgeFailOverTest covers the default");
         reasons.put("--edge-failover=false", "ServerConfigTest and FailoverProfileTest cover it");
+        reasons.put("kubectl rollout restart", "ImageCopiesTest runs it");
+        reasons.put("k3s crictl images", "ImageCopiesTest runs it");
+        reasons.put("k3s crictl pull", "AgentsTest runs it");
         reasons.put("CRON_TZ=Europe/Vienna", "the snapshot schedule tests use it");
         reasons.put("http://USER:PASSWORD@HOST:PORT", "the S3 tests use a proxy with a password");
         reasons.put("kubectl describe addon -n kube-system", "OneServerTest runs it");
