@@ -207,7 +207,8 @@ final class StatusAssessment {
             return unwritableMajority();
         }
         if (seen.datastore().isReplicated() && count.voters() == 1 && count.reachable() == 1) {
-            return Optional.of(ProblemKind.DATASTORE_UNAVAILABLE.of("", "Writes fail, because the only etcd member does not respond in time."));
+            return Optional.of(ProblemKind.DATASTORE_UNAVAILABLE.of(
+                    "", "Writes fail, because the only etcd member does not respond in time."));
         }
         if (!seen.datastore().isReplicated()) {
             return Optional.of(ProblemKind.DATASTORE_UNAVAILABLE.of(
@@ -226,11 +227,15 @@ final class StatusAssessment {
     private Optional<HealthProblem> unwritableMajority() {
         List<String> names = servers.stream()
                 .filter(server -> ServerCount.isVoter(server) && server.isConnected())
-                .filter(server -> server.report() != null && server.report().replica().problem() != null)
+                .filter(server ->
+                        server.report() != null && server.report().replica().problem() != null)
                 .map(Observation.Server::name)
                 .toList();
-        return seen.datastore().isReplicated() && !names.isEmpty() && count.connected() - names.size() < count.majority()
-                ? Optional.of(ProblemKind.DATASTORE_UNAVAILABLE.of("", "Writes fail, because %s cannot store them.".formatted(String.join(" and ", names))))
+        return seen.datastore().isReplicated()
+                        && !names.isEmpty()
+                        && count.connected() - names.size() < count.majority()
+                ? Optional.of(ProblemKind.DATASTORE_UNAVAILABLE.of(
+                        "", "Writes fail, because %s cannot store them.".formatted(String.join(" and ", names))))
                 : Optional.empty();
     }
 

@@ -128,7 +128,8 @@ final class StatusProblemsTest extends ThreeServerFixture {
         peers.put("10.0.0.3", Optional.of(report("c", full, SnapshotState.NONE)));
 
         assertThat(collect().health()).isEqualTo(Health.UNAVAILABLE);
-        assertThat(collect().problemDetails().getFirst().message()).isEqualTo("Writes fail, because b and c cannot store them.");
+        assertThat(collect().problemDetails().getFirst().message())
+                .isEqualTo("Writes fail, because b and c cannot store them.");
     }
 
     @Test

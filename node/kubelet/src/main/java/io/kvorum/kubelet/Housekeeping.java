@@ -93,7 +93,11 @@ final class Housekeeping implements AutoCloseable {
         NodePressureEviction pressureEviction = pressureEviction(pods, evictor, recorder, cleaner, evictions);
         repeat("volume-conditions", VOLUME_CHECK_INTERVAL, DEADLINE, () -> tellTroubles(pods.get(), recorder));
         repeat("log-rotation", INTERVAL, DEADLINE, rotation::rotate);
-        repeat("process-leaks", INTERVAL, DEADLINE, () -> pods.get().stream().filter(cgroups::leaksProcesses).forEach(this::restart));
+        repeat(
+                "process-leaks",
+                INTERVAL,
+                DEADLINE,
+                () -> pods.get().stream().filter(cgroups::leaksProcesses).forEach(this::restart));
         // On a separate thread, because a registry may be slow.
         repeat("image-lists", INTERVAL, IMAGE_LIST_DEADLINE, lists::pullNew);
         repeat("node-pressure-eviction", INTERVAL, DEADLINE, () -> {
@@ -109,7 +113,12 @@ final class Housekeeping implements AutoCloseable {
     /** As after an OOM kill, the containers restart with a back-off. Evictions would create a failed pod each time. */
     private void restart(Pod pod) {
         stops.report(pod, EvictionSignal.PIDS.resource());
-        stops.stop(pod, Duration.ZERO, "TooManyProcesses", "the pod has %d processes and threads, half of what all pods of the node may have".formatted(cgroups.usage(pod).tasks()));
+        stops.stop(
+                pod,
+                Duration.ZERO,
+                "TooManyProcesses",
+                "the pod has %d processes and threads, half of what all pods of the node may have"
+                        .formatted(cgroups.usage(pod).tasks()));
     }
 
     private void tellTroubles(List<Pod> pods, EventRecorder recorder) {
@@ -144,7 +153,8 @@ final class Housekeeping implements AutoCloseable {
                         new PodUsageMeter(runtime.cri(), config.paths(), cgroups),
                         evictor,
                         (reason, message) -> recorder.record(node, EventRecorder.WARNING, reason, message),
-                        evictions, stops::report));
+                        evictions,
+                        stops::report));
     }
 
     /** The images that must stay available even if no pod currently uses them. */

@@ -157,9 +157,8 @@ final class PodRuntime implements AutoCloseable {
                         config.paths(), this::pods, workers::layerBytes, workers::evict, meters.evictions()));
         this.stops = new PodStops(runtime.cri(), context.events());
         this.fillingVolumes = parts.started("filling volumes", fillingVolumes());
-        var housekeeping = parts.started(
-                "housekeeping",
-                new Housekeeping(context, volumeStatistics, podCgroups, stops));
+        var housekeeping =
+                parts.started("housekeeping", new Housekeeping(context, volumeStatistics, podCgroups, stops));
         this.startup = new StartupSequence("pod-runtime-startup")
                 .then(qosCgroups::start)
                 .then(cpus::start)
@@ -281,7 +280,10 @@ final class PodRuntime implements AutoCloseable {
 
     private FillingVolumes fillingVolumes() {
         var disks = new FillingVolumes.Disks(
-                List.of(config.paths().agent(), config.paths().kubelet(), config.paths().containerdRoot()),
+                List.of(
+                        config.paths().agent(),
+                        config.paths().kubelet(),
+                        config.paths().containerdRoot()),
                 config.limits().eviction(),
                 context.keptData()::erasable);
         return new FillingVolumes(disks, volumes.claimDirectories()::local, volumes.holds(), stops);

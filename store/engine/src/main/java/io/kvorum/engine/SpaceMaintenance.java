@@ -35,7 +35,8 @@ public final class SpaceMaintenance implements AutoCloseable {
     private final BackgroundTask task;
     private final BackgroundTask compactionTask;
 
-    SpaceMaintenance(EmbeddedStore store, ReplicatedLog log, Maintenance maintenance, DatabaseFile file, LongSupplier nanoTime) {
+    SpaceMaintenance(
+            EmbeddedStore store, ReplicatedLog log, Maintenance maintenance, DatabaseFile file, LongSupplier nanoTime) {
         this.store = store;
         this.log = log;
         this.maintenance = maintenance;

@@ -161,7 +161,8 @@ final class GatewayCall<Q, A> extends ServerCall<Q, A> {
             int start = 0;
             do {
                 int length = Math.min(PIECE_BYTES, bytes.length - start);
-                pieces.add(new Piece(Unpooled.wrappedBuffer(bytes, start, length), isLast && start + length == bytes.length));
+                pieces.add(new Piece(
+                        Unpooled.wrappedBuffer(bytes, start, length), isLast && start + length == bytes.length));
                 start += length;
             } while (start < bytes.length);
             if (isIdle) {
@@ -174,13 +175,18 @@ final class GatewayCall<Q, A> extends ServerCall<Q, A> {
         Piece piece = pieces.element();
         int length = piece.content().readableBytes();
         var _ = client.handler()
-                .writeAndFlush(piece.isLast() ? new DefaultLastHttpContent(piece.content()) : new DefaultHttpContent(piece.content()))
+                .writeAndFlush(
+                        piece.isLast()
+                                ? new DefaultLastHttpContent(piece.content())
+                                : new DefaultHttpContent(piece.content()))
                 .addListener(sent -> {
                     pieces.remove();
                     written(length, piece.isLast(), sent.isSuccess());
                     if (!sent.isSuccess()) {
                         pieces.clear();
-                        (sent.cause() instanceof IOException ? LOG.atDebug() : LOG.atWarn()).setCause(sent.cause()).log("failed to send a response of the etcd JSON gateway");
+                        (sent.cause() instanceof IOException ? LOG.atDebug() : LOG.atWarn())
+                                .setCause(sent.cause())
+                                .log("failed to send a response of the etcd JSON gateway");
                     } else if (!pieces.isEmpty()) {
                         writeFirstPiece();
                     }

@@ -149,7 +149,9 @@ public enum ProblemKind {
 
     /** Returns true if a message may contain the names of workloads or claims. */
     public boolean namesTenants() {
-        return scope == TENANT || List.of(DELETED_DATA_KEPT, DELETED_DATA_ERASED, VOLUME_FILLS_DISK, POD_STOPPED).contains(this);
+        return scope == TENANT
+                || List.of(DELETED_DATA_KEPT, DELETED_DATA_ERASED, VOLUME_FILLS_DISK, POD_STOPPED)
+                        .contains(this);
     }
 
     /** Returns the name of the check under which {@code k3s doctor} shows it. */

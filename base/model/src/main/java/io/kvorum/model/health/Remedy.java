@@ -16,7 +16,10 @@ record Remedy(String action, String check, String command) {
                         "service",
                         "k3s status");
             case DATASTORE_UNAVAILABLE ->
-                new Remedy("Check the servers' disks, or the external datastore and the connection to it.", "service", "k3s status");
+                new Remedy(
+                        "Check the servers' disks, or the external datastore and the connection to it.",
+                        "service",
+                        "k3s status");
             case DATASTORE_FULL ->
                 new Remedy("Delete objects, or raise the datastore's quota.", "service", "k3s status");
             case DATASTORE_CORRUPT ->

@@ -21,11 +21,17 @@ public record CgroupUsage(Path root, String path) {
     }
 
     private long usedBytes() {
-        return v2("memory.current").value().or(() -> v1("memory", "memory.usage_in_bytes").value()).orElse(0L);
+        return v2("memory.current")
+                .value()
+                .or(() -> v1("memory", "memory.usage_in_bytes").value())
+                .orElse(0L);
     }
 
     private long statistic(String name) {
-        return v2("memory.stat").number(name).or(() -> v1("memory", "memory.stat").number("total_" + name)).orElse(0L);
+        return v2("memory.stat")
+                .number(name)
+                .or(() -> v1("memory", "memory.stat").number("total_" + name))
+                .orElse(0L);
     }
 
     public long tasks() {

@@ -32,7 +32,8 @@ public record ProcFile(Path path) {
     Optional<Long> match(String pattern) {
         // A file in /proc/sys returns data only to the first read, which must therefore be large enough.
         try (InputStream in = Files.newInputStream(path)) {
-            Matcher line = Pattern.compile("(?m)^" + pattern).matcher(new String(in.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1));
+            Matcher line = Pattern.compile("(?m)^" + pattern)
+                    .matcher(new String(in.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1));
             return line.find() ? Optional.of(Long.valueOf(line.group(1))) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();

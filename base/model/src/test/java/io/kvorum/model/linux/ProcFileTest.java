@@ -24,7 +24,8 @@ class ProcFileTest {
 
     @Test
     void readsTheFilesOfTheRunningKernel() {
-        assertThat(new ProcFile(Path.of("/proc/meminfo")).bytes("MemTotal").orElseThrow()).isGreaterThan(1L << 20);
+        assertThat(new ProcFile(Path.of("/proc/meminfo")).bytes("MemTotal").orElseThrow())
+                .isGreaterThan(1L << 20);
         assertThat(ProcessUsage.residentBytes().orElseThrow()).isGreaterThan(1 << 20);
         assertThat(ProcessUsage.maxOpenFiles().orElseThrow()).isPositive();
     }

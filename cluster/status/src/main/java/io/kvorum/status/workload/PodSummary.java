@@ -72,8 +72,10 @@ record PodSummary(
         String reason = text(state.path("reason"));
         String message = state.path("message").asString("");
         Optional<String> detail = switch (reason) {
-            case "Unschedulable" -> Optional.of(message.replaceFirst("(?s)\\.?( no new claims.*| preemption:.*)?$", ""));
-            case "ErrImagePull", "ImagePullBackOff" -> PULL_ERROR.matcher(message).results().map(MatchResult::group).reduce((_, last) -> last);
+            case "Unschedulable" ->
+                Optional.of(message.replaceFirst("(?s)\\.?( no new claims.*| preemption:.*)?$", ""));
+            case "ErrImagePull", "ImagePullBackOff" ->
+                PULL_ERROR.matcher(message).results().map(MatchResult::group).reduce((_, last) -> last);
             default -> Optional.empty();
         };
         return detail.filter(text -> !text.isEmpty())

@@ -13,7 +13,6 @@ import java.util.SortedMap;
 public record NodeCapacity(long cpuMilli, long memoryBytes, long pids, SortedMap<String, Long> hugePageKibibytes) {
     public static NodeCapacity read() {
         HostInfo host = new HostInfo();
-        return new NodeCapacity(
-                host.processors() * 1000L, host.memoryBytes(), host.podPids(), HugePages.kibibytes());
+        return new NodeCapacity(host.processors() * 1000L, host.memoryBytes(), host.podPids(), HugePages.kibibytes());
     }
 }

@@ -43,7 +43,8 @@ public final class PodCgroups {
         this.cpus = cpus;
         this.settings = settings;
         this.hugePages = new HugePageLimits(capacity.hugePageKibibytes());
-        this.pidLimit = settings.podMaxPids() == IsolationSettings.AUTOMATIC ? capacity.pids() / 2 : settings.podMaxPids();
+        this.pidLimit =
+                settings.podMaxPids() == IsolationSettings.AUTOMATIC ? capacity.pids() / 2 : settings.podMaxPids();
     }
 
     /** The cgroup parent of the pod's sandbox. */
@@ -57,7 +58,8 @@ public final class PodCgroups {
 
     /** Returns true if the pod has used up the automatic limit. With a limit that the administrator has set, a pod is left to cope. */
     public boolean leaksProcesses(Pod pod) {
-        return settings.podMaxPids() == IsolationSettings.AUTOMATIC && usage(pod).tasks() >= pidLimit * 95 / 100;
+        return settings.podMaxPids() == IsolationSettings.AUTOMATIC
+                && usage(pod).tasks() >= pidLimit * 95 / 100;
     }
 
     /**

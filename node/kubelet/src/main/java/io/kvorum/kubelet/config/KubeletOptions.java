@@ -168,7 +168,8 @@ public final class KubeletOptions {
     static final KubeletOption<Long> POD_MAX_PIDS = flag("pod-max-pids", KubeletType.PID_LIMIT)
             .field("podPidsLimit")
             .defaultValue(-1)
-            .help("Maximum number of processes and threads per pod; 0 or less for no limit. If not set, half of those of all pods");
+            .help(
+                    "Maximum number of processes and threads per pod; 0 or less for no limit. If not set, half of those of all pods");
     public static final KubeletOption<Optional<CgroupDriver>> CGROUP_DRIVER = flag(
                     "cgroup-driver", KubeletType.CGROUP_DRIVER)
             .field("cgroupDriver")

@@ -29,7 +29,8 @@ final class ContainerdData {
     private static final int LOG_TAIL_BYTES = 1 << 20;
 
     /** A crash, and the stack of the first goroutine, which is the one that failed. */
-    private static final Pattern CRASH = Pattern.compile("(?ms)^(?:panic: |fatal error: (?:unexpected signal|fault)).*?^goroutine (.*?)(?:\n\n|\\z)");
+    private static final Pattern CRASH = Pattern.compile(
+            "(?ms)^(?:panic: |fatal error: (?:unexpected signal|fault)).*?^goroutine (.*?)(?:\n\n|\\z)");
 
     /** A function of a module, unlike one of Go's standard library. */
     private static final Pattern FRAME = Pattern.compile("(?m)^[a-z0-9.-]+[.][a-z]+/.*");
@@ -77,7 +78,12 @@ final class ContainerdData {
             in.skipNBytes(Math.max(0, Files.size(paths.containerdLog()) - LOG_TAIL_BYTES));
             String log = new String(in.readNBytes(LOG_TAIL_BYTES), StandardCharsets.ISO_8859_1);
             Matcher crash = CRASH.matcher(log.substring(Math.max(0, log.lastIndexOf(START_LINE))));
-            return crash.find() && FRAME.matcher(crash.group(1)).results().limit(1).anyMatch(frame -> frame.group().contains("go.etcd.io/bbolt")) && System.nanoTime() - nextResetNanos >= 0;
+            return crash.find()
+                    && FRAME.matcher(crash.group(1))
+                            .results()
+                            .limit(1)
+                            .anyMatch(frame -> frame.group().contains("go.etcd.io/bbolt"))
+                    && System.nanoTime() - nextResetNanos >= 0;
         } catch (IOException _) {
             return false;
         }

@@ -94,7 +94,9 @@ public final class FillingVolumes implements AutoCloseable {
     /** A stop can fail or be interrupted, and a container can be starting at that moment. */
     private void repeatStops() {
         if (System.nanoTime() - repeatNanos >= 0) {
-            claims.get().stream().filter(claim -> holds.of(claim).isPresent()).forEach(claim -> stops.stopRunning(claim.pod(), Duration.ZERO));
+            claims.get().stream()
+                    .filter(claim -> holds.of(claim).isPresent())
+                    .forEach(claim -> stops.stopRunning(claim.pod(), Duration.ZERO));
             repeatNanos = System.nanoTime() + REPEAT_INTERVAL.toNanos();
         }
     }
@@ -132,7 +134,12 @@ public final class FillingVolumes implements AutoCloseable {
             return;
         }
         Map<Path, Long> allowed = written.stream()
-                .collect(Collectors.toMap(LocalClaim::path, claim -> isInodes ? (long) ((double) claim.sizeBytes() / disk.totalBytes() * disk.totalInodes()) : claim.sizeBytes(), Math::max));
+                .collect(Collectors.toMap(
+                        LocalClaim::path,
+                        claim -> isInodes
+                                ? (long) ((double) claim.sizeBytes() / disk.totalBytes() * disk.totalInodes())
+                                : claim.sizeBytes(),
+                        Math::max));
         growths.computeIfAbsent(resource, _ -> new VolumeGrowth(volume -> measure(volume, isInodes)))
                 .step(level(directory, disk, isInodes), threshold, allowed, System.nanoTime())
                 .ifPresent(cause -> stop(

@@ -153,7 +153,8 @@ public final class NodePressureEviction {
         }
         long missing = shortage.missing();
         long least = Math.max(shortage.signal().isInBytes() ? WORTHWHILE_BYTES : 1, missing / 20);
-        List<PodUsage> relevant = all.stream().filter(usage -> usage.used() >= least).toList();
+        List<PodUsage> relevant =
+                all.stream().filter(usage -> usage.used() >= least).toList();
         return relevant.stream().mapToLong(PodUsage::used).sum() >= missing
                 ? relevant
                 : relevant.stream().filter(usage -> usage.used() >= missing / 4).toList();

@@ -2,12 +2,10 @@ package io.kvorum.kubelet.eviction;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.cri.CriClient;
-import io.kvorum.cri.runtime.ContainerStats;
 import io.kvorum.kubelet.cgroup.PodCgroups;
 import io.kvorum.kubelet.config.EvictionSignal;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.desired.PodRef;
-import io.kvorum.kubelet.pod.runtime.PodLabels;
 import io.kvorum.kubelet.pod.runtime.RunningContainer;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
@@ -15,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
@@ -41,13 +38,22 @@ public final class PodUsageMeter implements NodePressureEviction.Usage {
             case PIDS -> pod -> cgroups.usage(pod).tasks();
             case NODE_DISK, IMAGE_DISK -> onDisk(RunningContainer::layerBytes, BasicFileAttributes::size);
             case NODE_INODES, IMAGE_INODES ->
-                onDisk(container -> container.stats().getWritableLayer().getInodesUsed().getValue(), _ -> 1);
+                onDisk(
+                        container -> container
+                                .stats()
+                                .getWritableLayer()
+                                .getInodesUsed()
+                                .getValue(),
+                        _ -> 1);
         };
-        return pods.stream().map(pod -> PodUsage.of(pod, signal, used.applyAsLong(pod))).toList();
+        return pods.stream()
+                .map(pod -> PodUsage.of(pod, signal, used.applyAsLong(pod)))
+                .toList();
     }
 
     /** Counts the writable layers, the logs and the ephemeral volumes. */
-    private ToLongFunction<Pod> onDisk(ToLongFunction<RunningContainer> ofLayer, ToLongFunction<BasicFileAttributes> ofFile) {
+    private ToLongFunction<Pod> onDisk(
+            ToLongFunction<RunningContainer> ofLayer, ToLongFunction<BasicFileAttributes> ofFile) {
         Map<String, Long> layers = RunningContainer.list(cri).stream()
                 .collect(Collectors.groupingBy(container -> container.pod().uid(), Collectors.summingLong(ofLayer)));
         return pod -> {

@@ -22,7 +22,9 @@ public record Pressure(Set<EvictionSignal.Condition> conditions, List<Shortage> 
 
         /** The amount that would end the pressure. */
         long missing() {
-            return threshold.least().in(level.capacity()) + threshold.reclaim().in(level.capacity()) - level.available();
+            return threshold.least().in(level.capacity())
+                    + threshold.reclaim().in(level.capacity())
+                    - level.available();
         }
     }
 

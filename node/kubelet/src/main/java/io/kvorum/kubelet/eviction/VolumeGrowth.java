@@ -61,7 +61,9 @@ final class VolumeGrowth {
         }
 
         double growthPerSecond() {
-            return previous == null || last == null ? 0 : 1e9 * (last.used() - previous.used()) / (last.nanos() - previous.nanos());
+            return previous == null || last == null
+                    ? 0
+                    : 1e9 * (last.used() - previous.used()) / (last.nanos() - previous.nanos());
         }
     }
 
@@ -99,7 +101,8 @@ final class VolumeGrowth {
         Optional<Cause> cause = histories.entrySet().stream()
                 .filter(volume -> volume.getValue().isGrowing(free))
                 // A volume within its claim may continue for longer.
-                .filter(volume -> free - STOP_SECONDS * volume.getValue().growthPerSecond() < threshold + (excess.apply(volume) > 0 ? margin : margin / 6))
+                .filter(volume -> free - STOP_SECONDS * volume.getValue().growthPerSecond()
+                        < threshold + (excess.apply(volume) > 0 ? margin : margin / 6))
                 .max(Comparator.comparing(excess))
                 .map(volume -> new Cause(
                         volume.getKey(),
@@ -128,7 +131,10 @@ final class VolumeGrowth {
             }
             history.running = null;
             history.previous = history.last;
-            history.last = new Sample(running.state() == Future.State.SUCCESS ? running.resultNow() : history.used(), history.startFree, history.startNanos);
+            history.last = new Sample(
+                    running.state() == Future.State.SUCCESS ? running.resultNow() : history.used(),
+                    history.startFree,
+                    history.startNanos);
         }
         Sample last = history.last;
         if (last != null && free > last.free() + 4 * increment) { // The samples no longer describe the disk.

@@ -188,7 +188,11 @@ public final class RegistriesFile {
         access.merge(
                 Registries.ownName(hostIn(config.name()).orElse(config.name())),
                 new Access(credentials, tls.authority(), tls.certificate(), tls.skipsVerification()),
-                (earlier, later) -> new Access(later.credentials().or(earlier::credentials), later.authority().or(earlier::authority), later.certificate().or(earlier::certificate), later.skipsVerification() || earlier.skipsVerification()));
+                (earlier, later) -> new Access(
+                        later.credentials().or(earlier::credentials),
+                        later.authority().or(earlier::authority),
+                        later.certificate().or(earlier::certificate),
+                        later.skipsVerification() || earlier.skipsVerification()));
     }
 
     private Optional<Credentials> credentials(YamlField auth) {

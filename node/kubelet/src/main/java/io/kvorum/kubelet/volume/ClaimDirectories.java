@@ -40,7 +40,9 @@ public final class ClaimDirectories {
     }
 
     void keep(LocalClaim claim) {
-        localByPodUid.computeIfAbsent(claim.pod().getMetadata().getUid(), _ -> new ConcurrentHashMap<>()).put(claim.name(), claim);
+        localByPodUid
+                .computeIfAbsent(claim.pod().getMetadata().getUid(), _ -> new ConcurrentHashMap<>())
+                .put(claim.name(), claim);
     }
 
     Collection<LocalClaim> localOf(String podUid) {
@@ -48,7 +50,9 @@ public final class ClaimDirectories {
     }
 
     public List<LocalClaim> local() {
-        return localByPodUid.values().stream().flatMap(claims -> claims.values().stream()).toList();
+        return localByPodUid.values().stream()
+                .flatMap(claims -> claims.values().stream())
+                .toList();
     }
 
     /** One directory per claim. Excludes block devices. */

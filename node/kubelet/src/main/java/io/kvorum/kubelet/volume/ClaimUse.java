@@ -22,7 +22,8 @@ record ClaimUse(String claim, boolean readOnly, boolean asDirectory, boolean asD
     static boolean isWritten(Pod pod, Volume volume) {
         return containers(pod)
                 .flatMap(container -> container.getVolumeMounts().stream())
-                .anyMatch(mount -> mount.getName().equals(volume.getName()) && !Boolean.TRUE.equals(mount.getReadOnly()));
+                .anyMatch(
+                        mount -> mount.getName().equals(volume.getName()) && !Boolean.TRUE.equals(mount.getReadOnly()));
     }
 
     static Stream<Container> containers(Pod pod) {

@@ -25,8 +25,11 @@ public record LocalClaim(Pod pod, String name, Path path, long device, long size
         if ((spec.getLocal() == null && spec.getHostPath() == null) || !Files.isDirectory(place)) {
             return Optional.empty();
         }
-        long sizeBytes = Optional.ofNullable(spec.getCapacity().get("storage")).map(size -> size.getNumericalAmount().longValue()).orElse(0L);
-        return Optional.of(new LocalClaim(pod, pod.getMetadata().getNamespace() + "/" + claim, place, EntryUsage.device(place), sizeBytes));
+        long sizeBytes = Optional.ofNullable(spec.getCapacity().get("storage"))
+                .map(size -> size.getNumericalAmount().longValue())
+                .orElse(0L);
+        return Optional.of(new LocalClaim(
+                pod, pod.getMetadata().getNamespace() + "/" + claim, place, EntryUsage.device(place), sizeBytes));
     }
 
     /** Identifies the pod and its replacements. It changes with their template, so that a corrected application can start. */
@@ -34,6 +37,7 @@ public record LocalClaim(Pod pod, String name, Path path, long device, long size
         List<String> programs = ClaimUse.containers(pod)
                 .map(container -> container.getImage() + container.getCommand() + container.getArgs())
                 .toList();
-        return "%s/%s/%x".formatted(ImagePlan.Key.of(pod, "").workload(), ImagePlan.Run.revisionOf(pod), programs.hashCode());
+        return "%s/%s/%x"
+                .formatted(ImagePlan.Key.of(pod, "").workload(), ImagePlan.Run.revisionOf(pod), programs.hashCode());
     }
 }

@@ -70,7 +70,9 @@ public final class VolumeHolds {
 
     /** Replaces an earlier hold of the volume, whose most recent writers stay stopped. */
     public void add(Hold next) {
-        List<String> writers = Stream.concat(Stream.of(next), holds.stream().filter(other -> other.path().equals(next.path())))
+        List<String> writers = Stream.concat(
+                        Stream.of(next),
+                        holds.stream().filter(other -> other.path().equals(next.path())))
                 .flatMap(each -> each.writers().stream())
                 .distinct()
                 .limit(MAX_WRITERS)

@@ -50,7 +50,7 @@ class NodePressureEvictionTest {
                             acts.add(pod.getMetadata().getUid() + " " + grace.toSeconds() + " " + message),
                     (reason, message) -> {},
                     evictions,
-(_, _) -> {}));
+                    (_, _) -> {}));
 
     @Test
     void podsAboveTheirRequestAreEvictedFirstThenByPriority() {

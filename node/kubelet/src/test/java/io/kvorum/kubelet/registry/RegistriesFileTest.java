@@ -75,8 +75,11 @@ class RegistriesFileTest {
 
     @Test
     void theSettingsUnderSeveralNamesOfDockerHubAreMerged() throws IOException {
-        Registries.Access hub = read("configs: {docker.io: {auth: {username: a, password: b}}, registry-1.docker.io: {tls: {insecure_skip_verify: true}}}")
-                .registries().access().get("docker.io");
+        Registries.Access hub =
+                read("configs: {docker.io: {auth: {username: a, password: b}}, registry-1.docker.io: {tls: {insecure_skip_verify: true}}}")
+                        .registries()
+                        .access()
+                        .get("docker.io");
 
         assertThat(hub.credentials()).isPresent();
         assertThat(hub.skipsVerification()).isTrue();

@@ -51,7 +51,8 @@ class NoisyPodsTest {
 
     @AfterEach
     void theNeighbourIsUndisturbedAndWritesWork() {
-        site.run("kubectl exec deployment/till -- true; kubectl create configmap probe; kubectl delete configmap probe");
+        site.run(
+                "kubectl exec deployment/till -- true; kubectl create configmap probe; kubectl delete configmap probe");
         assertThat(tillContainer()).isEqualTo(till);
     }
 
@@ -103,7 +104,9 @@ class NoisyPodsTest {
         site.awaitOutput("k3s status", "claim default/recorder was filling the disk");
         assertThat(site.run("k3s crictl ps")).contains("till").doesNotContain("recorder");
         assertThat(site.cluster.log("h1")).contains("a database of containerd is damaged");
-        site.await("h1", "kubectl get pods -l app=till -o jsonpath={..containerStatuses[0].containerID} | grep -v " + till);
+        site.await(
+                "h1",
+                "kubectl get pods -l app=till -o jsonpath={..containerStatuses[0].containerID} | grep -v " + till);
         till = tillContainer();
     }
 
@@ -181,7 +184,8 @@ class NoisyPodsTest {
     }
 
     private static String tillContainer() {
-        return site.await("h1", "kubectl get pods -l app=till -o jsonpath={..containerStatuses[0].containerID} | grep .");
+        return site.await(
+                "h1", "kubectl get pods -l app=till -o jsonpath={..containerStatuses[0].containerID} | grep .");
     }
 
     /** Both meta pages stay valid. The newer one has the higher transaction ID. */

@@ -117,7 +117,9 @@ final class ForecastTest {
                 .filter(host -> !host.equals(home))
                 .forEach(host -> patch(host, "{\"metadata\": {\"labels\": {\"group\": \"b\"}}}"));
         awaitText(
-                0, "(?s)0 of 1 workloads.*Advice:.*till would not survive the loss of %s.*allows no other node".formatted(home));
+                0,
+                "(?s)0 of 1 workloads.*Advice:.*till would not survive the loss of %s.*allows no other node"
+                        .formatted(home));
         awaitText(3, "(?s)Problems:.*till would no longer survive.*" + id);
 
         String leader = cluster.leader(HOSTS);
@@ -126,7 +128,8 @@ final class ForecastTest {
         cluster.awaitReady(leader);
         HOSTS.stream()
                 .filter(host -> !host.equals(home))
-                .forEach(host -> patch(host, "{\"metadata\": {\"labels\": {\"group\": \"a\"}}, \"spec\": {\"unschedulable\": true}}"));
+                .forEach(host -> patch(
+                        host, "{\"metadata\": {\"labels\": {\"group\": \"a\"}}, \"spec\": {\"unschedulable\": true}}"));
         awaitText(3, "till would no longer survive .*unschedulable");
 
         cluster.kvorum(observer, "status", "--acknowledge", id);

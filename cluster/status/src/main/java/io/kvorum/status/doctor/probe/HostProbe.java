@@ -72,7 +72,9 @@ public final class HostProbe {
 
     private static HostFacts.Memory memory() throws IOException {
         HostResources host = HostResources.LOCAL;
-        return new HostFacts.Memory(host.availableBytes().orElseThrow(() -> new IOException("cannot read /proc/meminfo")), host.memoryBytes());
+        return new HostFacts.Memory(
+                host.availableBytes().orElseThrow(() -> new IOException("cannot read /proc/meminfo")),
+                host.memoryBytes());
     }
 
     static HostFacts.Uplink uplink(String address) throws IOException {
