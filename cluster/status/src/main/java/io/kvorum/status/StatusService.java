@@ -15,6 +15,7 @@ import io.kvorum.status.ClusterStatus.Certificate;
 import io.kvorum.status.forecast.Forecast;
 import io.kvorum.status.workload.ClaimMonitor;
 import io.kvorum.status.workload.HelmChartMonitor;
+import io.kvorum.status.workload.NamespaceMonitor;
 import io.kvorum.status.workload.ObjectSource;
 import io.kvorum.status.workload.ServiceMonitor;
 import io.kvorum.status.workload.WorkloadObjects;
@@ -123,6 +124,9 @@ public final class StatusService implements ServerComponent {
                                                 new ServiceMonitor(server.objects(), System::nanoTime)::check),
                                         StatusSource.ofProblems(
                                                 "claims", new ClaimMonitor(server.objects(), System::nanoTime)::check),
+                                        StatusSource.ofProblems(
+                                                "namespaces",
+                                                new NamespaceMonitor(server.objects(), System::nanoTime)::check),
                                         StatusSource.ofProblems(
                                                 "HelmCharts",
                                                 new HelmChartMonitor(server.objects(), System::nanoTime)::check)),

@@ -44,6 +44,8 @@ public enum ProblemKind {
     CLAIM_RECREATED("ClaimRecreated", WARNING, TENANT),
     SERVICE_WITHOUT_ENDPOINTS("ServiceWithoutEndpoints", CRITICAL, TENANT),
     SERVICE_WITHOUT_ADDRESS("ServiceWithoutAddress", WARNING, TENANT),
+    API_SERVICE_UNAVAILABLE("ApiServiceUnavailable", ADVICE, TENANT),
+    NAMESPACE_TERMINATING("NamespaceTerminating", WARNING, TENANT),
     HELM_CHART_FAILED("HelmChartFailed", WARNING, TENANT),
     PODS_AWAIT_QUORUM("PodsAwaitQuorum", WARNING, TENANT),
     DNS_UNAVAILABLE("DnsUnavailable", CRITICAL, NODE),

@@ -111,6 +111,16 @@ record Remedy(String action, String check, String command) {
                         "The Service's events have the reason, such as a port that is in use. Without a load balancer, use the type NodePort.",
                         "workloads",
                         "kubectl get events -A --field-selector involvedObject.kind=Service");
+            case API_SERVICE_UNAVAILABLE ->
+                new Remedy(
+                        "Start the program that serves it, or run `kubectl delete apiservice NAME` if that was uninstalled.",
+                        "workloads",
+                        "kubectl get apiservices");
+            case NAMESPACE_TERMINATING ->
+                new Remedy(
+                        "Start the APIService or the controller of the finalizer that it waits for, or delete that APIService.",
+                        "workloads",
+                        "kubectl describe namespaces");
             case HELM_CHART_FAILED ->
                 new Remedy(
                         "Follow the remedy in the message. `kubectl logs -n NAMESPACE job/NAME` shows all of Helm's output.",
