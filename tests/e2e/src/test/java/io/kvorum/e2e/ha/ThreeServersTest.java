@@ -308,7 +308,8 @@ class ThreeServersTest {
     @Test
     @Order(9)
     void serverIsRemovedWhenItsNodeIsDeletedAndLogsTheReason() {
-        cluster.kubectl("h1", "delete", "node", "h3", "--timeout=30s");
+        // The removal can cause an election, which would outlast the timeout of a request that waits.
+        cluster.kubectl("h1", "delete", "node", "h3", "--wait=false");
 
         Await.until(
                 "two members",
