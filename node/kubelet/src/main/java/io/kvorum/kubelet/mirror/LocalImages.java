@@ -49,9 +49,10 @@ record LocalImages(CriClient cri, PullRecords records, Blobs blobs, Supplier<Str
         return usable(key, key.image()).isPresent();
     }
 
-    /** Describes the image that has the key's name. */
+    /** Describes the image that has the key's name. Empty for other runtimes than containerd, which report no manifest. */
     Optional<Holding.Content> describe(ImagePlan.Key key) {
         return usable(key, key.image())
+                .filter(_ -> cri.isContainerd())
                 .flatMap(image -> (image.getRepoDigestsCount() == 0
                                 ? Stream.of(image.getId())
                                 : image.getRepoDigestsList().stream())
