@@ -87,8 +87,11 @@ public final class FillingVolumes implements AutoCloseable {
         } else {
             watch(written);
         }
-        repeatStops();
-        holds.save();
+        try {
+            repeatStops();
+        } finally {
+            holds.save();
+        }
     }
 
     /** A stop can fail or be interrupted, and a container can be starting at that moment. */

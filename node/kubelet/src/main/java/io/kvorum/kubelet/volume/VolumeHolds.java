@@ -90,7 +90,8 @@ public final class VolumeHolds {
         of(claim).ifPresent(hold -> {
             throw new SetupFailed(
                     "VolumeFillsDisk",
-                    "%s; the pod starts when the disk has room, or the claim is expanded".formatted(hold.cause()));
+                    "%s; the pod starts when the disk has free space, or the claim is expanded"
+                            .formatted(hold.cause()));
         });
     }
 
