@@ -64,7 +64,7 @@ final class CopyFailover {
                 replacement);
         if (!volume.record().isRecovering()) {
             byAccess.getOrDefault(false, List.of()).stream()
-                    .filter(pod -> volume.record().copies().stream().noneMatch(copy -> waitsFor(pod, copy)))
+                    .filter(pod -> !staysWithNode(pod))
                     .forEach(pod -> evict(pod, volume));
         }
         pods.stream().filter(pod -> isDrained(pod, volume)).forEach(context.api()::deleteNow);
@@ -119,10 +119,9 @@ final class CopyFailover {
         return Boolean.TRUE.equals(node.getSpec().getUnschedulable());
     }
 
-    /** A pod that has other data on the copy's node stays there, and the volume returns when that copy is current again. */
-    private boolean waitsFor(Pod pod, Copy copy) {
-        return copy.node().equals(pod.getSpec().getNodeName())
-                && !PodState.isDeleting(pod)
+    /** A pod that has other data on its node stays there, and the volume returns when that node has a current copy again. */
+    private boolean staysWithNode(Pod pod) {
+        return !PodState.isDeleting(pod)
                 && !PodState.isFinished(pod)
                 && rules.reasonToHold(pod, FailoverRules.UNREACHABLE).isPresent();
     }
@@ -168,7 +167,9 @@ final class CopyFailover {
         Optional<Copy> peer = record.peer()
                 .filter(copy -> !copy.revoked() && volume.report(copy.id()).activity() != Activity.MISSING);
         if (peer.isPresent()
-                && (pods.stream().anyMatch(pod -> waitsFor(pod, peer.get()))
+                && (pods.stream()
+                                .anyMatch(pod ->
+                                        peer.get().node().equals(pod.getSpec().getNodeName()) && staysWithNode(pod))
                         || !isLost(peer.get(), volume, settings))) {
             return Optional.empty();
         }

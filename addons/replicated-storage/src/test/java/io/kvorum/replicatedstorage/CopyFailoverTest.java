@@ -163,6 +163,7 @@ class CopyFailoverTest {
                 .endContainer()
                 .endSpec()
                 .build();
+        after(0, volume("a", "spare", Copy.State.CURRENT), pod);
         after(0, volume("a", "down", Copy.State.STALE), pod);
 
         assertThat(after(600, volume("a", "down", Copy.State.STALE), pod).replacement())
