@@ -42,7 +42,7 @@ public final class HostMeasurements {
 
     public static void addTo(NodeMonitor monitor, Path dataDir) {
         monitor.measure(Schedule.every(INTERVAL), () -> disks(directories(dataDir), FileSystemUsage::of));
-        monitor.measure(Schedule.every(INTERVAL).confirmedFor(Duration.ofMinutes(2)), () -> memory());
+        monitor.measure(Schedule.every(INTERVAL).confirmedFor(Duration.ofMinutes(2)), HostMeasurements::memory);
     }
 
     public static void addDatastoreTo(NodeMonitor monitor, Path directory) {

@@ -45,7 +45,8 @@ public final class PressureGauge {
         Instant now = clock.instant();
         Map<EvictionSignal, Level> levels = new EnumMap<>(EvictionSignal.class);
         levels.put(EvictionSignal.MEMORY, new Level(machine.memoryAvailableBytes(), machine.memoryBytes()));
-        levels.put(EvictionSignal.PIDS, new Level(machine.availablePids(), machine.largestPid()));
+        long pids = machine.largestPid();
+        levels.put(EvictionSignal.PIDS, new Level(machine.availablePids(pids), pids));
         // The data directory may be on a separate disk, and etcd fails when that disk is full.
         levels.put(EvictionSignal.NODE_DISK, disk(paths.kubelet()).scarcer(disk(paths.agent())));
         levels.put(EvictionSignal.IMAGE_DISK, disk(paths.containerdRoot()));

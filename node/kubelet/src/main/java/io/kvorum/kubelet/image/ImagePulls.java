@@ -189,8 +189,8 @@ public final class ImagePulls {
         Optional<Image> present = named.filter(there -> mayUse(pod, image, there));
         String policy = policyOf(container);
         boolean isRefreshed = policy.equals(ALWAYS) || (!policy.equals(NEVER) && isUpgradeImage(image));
-        boolean mayBeOutdated = present.filter(there -> site.mayHaveLaterImport(pod, image, there.getId()))
-                .filter(ImagePulls::isImported)
+        boolean mayBeOutdated = present.filter(ImagePulls::isImported)
+                .filter(there -> site.mayHaveLaterImport(pod, image, there.getId()))
                 .isPresent();
         Optional<String> ready = isRefreshed || mayBeOutdated
                 ? Optional.empty()

@@ -98,16 +98,19 @@ public final class HostInfo {
 
     /** The processes and threads that are not reserved for Kvorum, containerd with its shims, and the system. */
     public long podPids() {
-        long all = largestPid();
+        return podPidsOf(largestPid());
+    }
+
+    private static long podPidsOf(long all) {
         return all - Math.min(all / 2, Math.clamp(all / 5, 300, 4096));
     }
 
-    /** The number of further processes and threads that pods can start. */
-    public long availablePids() {
+    /** Returns the number of further processes and threads that pods can start, given {@link #largestPid}. */
+    public long availablePids(long all) {
         long ofPods = Stream.of(CgroupDriver.values())
                 .mapToLong(driver -> new CgroupUsage(HostResources.LOCAL.cgroups(), driver.path("/kubepods")).tasks())
                 .sum();
-        return Math.min(largestPid() - processes(), podPids() - ofPods);
+        return Math.min(all - processes(), podPidsOf(all) - ofPods);
     }
 
     /** The number of processes and threads. */

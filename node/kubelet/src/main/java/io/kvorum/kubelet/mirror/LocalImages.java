@@ -79,8 +79,11 @@ record LocalImages(CriClient cri, PullRecords records, Blobs blobs, Supplier<Str
 
     /** Returns 0 unless this version was imported here, and still has the key's name. */
     private long importMillis(ImagePlan.Key key, ImageVersion version) {
+        if (!version.isImported()) {
+            return 0;
+        }
         return usable(key, key.image())
-                .filter(image -> version.isImported() && image.getId().equals(version.digest()))
+                .filter(image -> image.getId().equals(version.digest()))
                 .flatMap(_ -> cri.records().updateTime(ImageReferences.fullName(key.image())))
                 .map(Instant::toEpochMilli)
                 .orElse(0L);
