@@ -5,6 +5,7 @@ import io.kvorum.kubelet.config.EvictionSettings;
 import io.kvorum.kubelet.config.EvictionSignal;
 import io.kvorum.kubelet.eviction.Pressure.Shortage;
 import io.kvorum.kubelet.meter.Counters;
+import io.kvorum.kubelet.pod.state.PodPlan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -165,8 +166,7 @@ public final class NodePressureEviction {
         if (shortage.threshold().grace().isEmpty()) {
             return Duration.ZERO;
         }
-        Duration own = Duration.ofSeconds(Optional.ofNullable(pod.getSpec().getTerminationGracePeriodSeconds())
-                .orElse(30L));
+        Duration own = PodPlan.graceOf(pod);
         return own.compareTo(settings.longestGrace()) < 0 ? own : settings.longestGrace();
     }
 

@@ -7,6 +7,7 @@ import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.ContainerState;
 import io.kvorum.kubelet.pod.runtime.PodLabels;
+import io.kvorum.kubelet.pod.state.PodPlan;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.task.Threads;
@@ -15,7 +16,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +25,6 @@ public final class PodStops {
     private static final Logger LOG = LoggerFactory.getLogger(PodStops.class);
     private static final long REPORTED_NANOS = Duration.ofHours(1).toNanos();
     private static final int MAX_REPORTED = 3;
-    private static final long DEFAULT_GRACE_SECONDS = 30;
 
     private record Stop(String text, long nanos) {}
 
@@ -50,9 +49,8 @@ public final class PodStops {
                 .addKeyValue("reason", cause)
                 .log("stopping the containers of a pod to protect the node");
         events.warning(pod, reason, "Stopping the containers, because " + cause);
-        Duration grace = Duration.ofSeconds(Math.min(
-                longestGrace.toSeconds(),
-                Objects.requireNonNullElse(pod.getSpec().getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS)));
+        Duration grace = Duration.ofSeconds(
+                Math.min(longestGrace.toSeconds(), PodPlan.graceOf(pod).toSeconds()));
         stopRunning(pod, grace);
         return grace;
     }
