@@ -333,7 +333,7 @@ public final class Agent implements RunningNode {
     }
 
     private KubeletStartup.NodeSetup setup(NodeCredentials credentials, ClusterSettings settings) {
-        return new KubeletStartup.NodeSetup(
+        return new KubeletStartup.NodeSetup(false,
                 config.dataDir(),
                 config.node(),
                 KubeletStartup.network(

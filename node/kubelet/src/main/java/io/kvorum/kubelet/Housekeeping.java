@@ -11,6 +11,7 @@ import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.containerd.ImageLists;
 import io.kvorum.kubelet.csi.CsiVolumeStatistics;
 import io.kvorum.kubelet.eviction.NodePressureEviction;
+import io.kvorum.kubelet.eviction.OomKills;
 import io.kvorum.kubelet.eviction.PodEvictor;
 import io.kvorum.kubelet.eviction.PodStops;
 import io.kvorum.kubelet.eviction.PodUsageMeter;
@@ -93,11 +94,7 @@ final class Housekeeping implements AutoCloseable {
         NodePressureEviction pressureEviction = pressureEviction(pods, evictor, recorder, cleaner, evictions);
         repeat("volume-conditions", VOLUME_CHECK_INTERVAL, DEADLINE, () -> tellTroubles(pods.get(), recorder));
         repeat("log-rotation", INTERVAL, DEADLINE, rotation::rotate);
-        repeat(
-                "process-leaks",
-                INTERVAL,
-                DEADLINE,
-                () -> pods.get().stream().filter(cgroups::leaksProcesses).forEach(this::restart));
+        repeat("pod-limits", INTERVAL, DEADLINE, () -> pods.get().forEach(this::enforceLimits));
         // On a separate thread, because a registry may be slow.
         repeat("image-lists", INTERVAL, IMAGE_LIST_DEADLINE, lists::pullNew);
         repeat("node-pressure-eviction", INTERVAL, DEADLINE, () -> {
@@ -108,6 +105,16 @@ final class Housekeeping implements AutoCloseable {
             pressureEviction.step(clock.instant());
             cleaner.step();
         });
+    }
+
+    private void enforceLimits(Pod pod) {
+        cgroups.boundMemoryVolumes(pod);
+        if (OomKills.hasExhaustedNode(pod, clock.instant().minus(Duration.ofMinutes(1)))) {
+            stops.report(pod, EvictionSignal.MEMORY.resource());
+        }
+        if (cgroups.leaksProcesses(pod)) {
+            restart(pod);
+        }
     }
 
     /** As after an OOM kill, the containers restart with a back-off. Evictions would create a failed pod each time. */

@@ -22,6 +22,7 @@ import io.kvorum.model.OperatorError;
 import io.kvorum.model.Version;
 import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.linux.DiskThresholds;
+import io.kvorum.model.linux.HostResources;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.overlay.FlannelSettings;
 import io.kvorum.network.overlay.OverlayConfig;
@@ -162,6 +163,7 @@ public final class KubeletStartup {
      * @param virtualIps those of the API, for the probe of the pod network
      */
     public record NodeSetup(
+            boolean isServer,
             Path dataDir,
             NodeSettings node,
             KubeletConfig.Network network,
@@ -187,7 +189,7 @@ public final class KubeletStartup {
         ClusterNetwork network = config.network();
         var keys = new Keys(identity, servingKeys(config, certificates));
         return start(
-                new NodeSetup(
+                new NodeSetup(true,
                         config.dataDir(),
                         config.node(),
                         network(
@@ -267,7 +269,7 @@ public final class KubeletStartup {
         KubeletSettings arguments = kubeletSettings(node, paths);
         ReloadableKeyManager serving = KubeletServingCertificate.select(
                 arguments, node.name(), paths, setup.keys().serving());
-        var limits = KubeletConfig.Limits.of(arguments);
+        var limits = KubeletConfig.Limits.of(arguments).reservingMemory(setup.isServer(), HostResources.LOCAL.memoryBytes());
         EffectiveArguments.logKubelet(limits, setup.dataDir().resolve("agent"));
         return new KubeletConfig(
                 new KubeletConfig.Identity(

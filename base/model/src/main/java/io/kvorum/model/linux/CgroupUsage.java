@@ -16,8 +16,13 @@ public record CgroupUsage(Path root, String path) {
     }
 
     /** Omits all caches, as the kernel's MemAvailable does. */
-    long unreclaimableBytes() {
+    public long unreclaimableBytes() {
         return Math.max(0, workingSetBytes() - statistic("active_file") - statistic("slab_reclaimable"));
+    }
+
+    /** Empty if the cgroup has no limit. */
+    public Optional<Long> availableBytes() {
+        return memoryLimit().map(limit -> Math.max(0, limit - unreclaimableBytes()));
     }
 
     private long usedBytes() {
@@ -41,7 +46,7 @@ public record CgroupUsage(Path root, String path) {
                 .orElse(0L);
     }
 
-    Optional<Long> memoryLimit() {
+    public Optional<Long> memoryLimit() {
         return v2("memory.max")
                 .value()
                 .or(() -> v1("memory", "memory.limit_in_bytes").value());

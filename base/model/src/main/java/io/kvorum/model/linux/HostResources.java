@@ -20,7 +20,7 @@ public record HostResources(Path proc, Path cgroups) {
     }
 
     public Optional<Long> availableBytes() {
-        Optional<Long> ofCgroup = memoryLimit().map(limit -> Math.max(0, limit - root().unreclaimableBytes()));
+        Optional<Long> ofCgroup = memoryLimit().flatMap(_ -> root().availableBytes());
         return Stream.concat(meminfo("MemAvailable").stream(), ofCgroup.stream())
                 .min(Long::compare);
     }

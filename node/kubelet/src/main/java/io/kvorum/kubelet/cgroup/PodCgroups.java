@@ -11,6 +11,7 @@ import io.kvorum.kubelet.desired.QosClass;
 import io.kvorum.kubelet.desired.ResourceAmounts;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.linux.CgroupValues;
+import io.kvorum.kubelet.linux.HostInfo;
 import io.kvorum.model.linux.CgroupUsage;
 import io.kvorum.process.CommandFailed;
 import java.util.List;
@@ -23,6 +24,10 @@ public final class PodCgroups {
     private static final Logger LOG = LoggerFactory.getLogger(PodCgroups.class);
     private static final String OOM_GROUP = "memory.oom.group";
     private static final String FAILURE_REASON = "FailedToCreatePodContainer";
+    /** Less than the default eviction threshold, so that a pod that has filled its memory volume is evicted. */
+    private static final long KEPT_FREE_BYTES = 84L << 20;
+
+    private static final long LEAST_GROWTH_BYTES = 64L << 20;
 
     private final CgroupManager cgroups;
     private final QosCgroups classes;
@@ -76,11 +81,27 @@ public final class PodCgroups {
         } catch (CommandFailed failure) {
             throw new SetupFailed(FAILURE_REASON, "unable to ensure pod container exists: " + failure.getMessage());
         }
+        if (amounts.memoryLimit() == 0) {
+            boundMemoryVolumes(pod);
+        }
         if (settings.podMaxPids() > 0 && !cgroups.files().hasPidsLimit(path(pod), settings.podMaxPids())) {
             throw new SetupFailed(
                     FAILURE_REASON,
                     "cannot enforce pod-max-pids on %s; enable the pids cgroup controller, or remove the setting"
                             .formatted(path(pod)));
+        }
+    }
+
+    /**
+     * Limits a pod that has a memory volume and no memory limit to what the node can still give. The OOM killer attributes a volume's pages
+     * to no process, so without a limit on the pod it would kill the neighbours. Call it periodically.
+     */
+    public void boundMemoryVolumes(Pod pod) {
+        boolean hasVolume = pod.getSpec().getVolumes().stream()
+                .anyMatch(volume -> volume.getEmptyDir() != null && "Memory".equals(volume.getEmptyDir().getMedium()));
+        if (hasVolume && new PodResources(pod).total().memoryLimit() == 0) {
+            long growth = Math.max(LEAST_GROWTH_BYTES, new HostInfo().memoryForPods() - KEPT_FREE_BYTES);
+            cgroups.files().limitMemory(path(pod), usage(pod).unreclaimableBytes() + growth);
         }
     }
 

@@ -3,6 +3,7 @@ package io.kvorum.kubelet.cgroup;
 import io.kvorum.kubelet.config.ReservedResources;
 import io.kvorum.kubelet.desired.QosClass;
 import io.kvorum.kubelet.linux.CgroupValues;
+import io.kvorum.model.linux.CgroupUsage;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.process.CommandFailed;
 import java.io.UncheckedIOException;
@@ -18,6 +19,9 @@ import java.util.function.Supplier;
 public final class QosCgroups implements AutoCloseable {
     /** The resync interval, because the capacity changes when huge pages are allocated or CPUs go offline. */
     private static final Duration RESYNC = Duration.ofMinutes(1);
+
+    /** Enough to stay above the default eviction threshold. */
+    private static final long HEADROOM_BYTES = 160L << 20;
 
     private final CgroupManager cgroups;
     private final ReservedResources reserved;
@@ -73,13 +77,21 @@ public final class QosCgroups implements AutoCloseable {
                 CgroupValues.of(
                                 reserved.leftOf("cpu", node.cpuMilli()),
                                 0,
-                                reserved.leftOf("memory", node.memoryBytes()))
+memoryLimit(node))
                         .withLimits(
                                 reserved.leftOf("pid", node.pids()),
                                 new HugePageLimits(node.hugePageKibibytes()).ofNode()));
         cgroups.apply(QosClass.BURSTABLE.cgroup(), CgroupValues.of(burstable, 0, 0));
         cgroups.apply(QosClass.BEST_EFFORT.cgroup(), CgroupValues.of(0, 0, 0));
         areCreated = true;
+    }
+
+    /** Pods that already use more than the allocatable memory, as after an upgrade, keep it. The limit then follows their usage down. */
+    private long memoryLimit(NodeCapacity node) {
+        CgroupUsage pods = cgroups.files().usage(cgroups.driver().path(QosClass.GUARANTEED.cgroup()));
+        long ofRunningPods = pods.unreclaimableBytes() + HEADROOM_BYTES;
+        long present = Math.min(pods.memoryLimit().orElse(Long.MAX_VALUE), node.memoryBytes());
+        return Math.max(reserved.leftOf("memory", node.memoryBytes()), Math.min(present, ofRunningPods));
     }
 
     @Override

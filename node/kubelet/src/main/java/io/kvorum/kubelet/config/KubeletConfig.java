@@ -262,6 +262,21 @@ public record KubeletConfig(
                     Duration.ofSeconds(10));
         }
 
+        /** Reserves the memory that Kvorum and containerd use, unless the administrator has set an amount. */
+        public Limits reservingMemory(boolean isServer, long capacityBytes) {
+            long bytes = Math.min((isServer ? 448L : 256L) << 20, capacityBytes >> 22 << 20);
+            return new Limits(
+                    values,
+                    setNames,
+                    reserved.orMemory(bytes),
+                    eviction,
+                    images,
+                    security,
+                    isolation,
+                    shutdown,
+                    leaseRenewal);
+        }
+
         private static ImageGcPolicy imageRules(KubeletSettings settings) {
             int high = settings.get(KubeletOptions.IMAGE_GC_HIGH_THRESHOLD);
             int low = settings.get(KubeletOptions.IMAGE_GC_LOW_THRESHOLD);

@@ -38,6 +38,13 @@ public record ReservedResources(SortedMap<String, BigDecimal> amounts) {
         return new ReservedResources(changed);
     }
 
+    /** Reserves this much memory, unless an amount is set. */
+    ReservedResources orMemory(long bytes) {
+        SortedMap<String, BigDecimal> complete = new TreeMap<>(amounts);
+        complete.putIfAbsent("memory", BigDecimal.valueOf(bytes));
+        return new ReservedResources(complete);
+    }
+
     /** Returns the reserved CPU, rounded up. */
     int wholeCpus() {
         return amounts.getOrDefault(CPU, BigDecimal.ZERO)

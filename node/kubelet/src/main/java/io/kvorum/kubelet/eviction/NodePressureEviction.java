@@ -118,12 +118,17 @@ public final class NodePressureEviction {
                                         && status.getState().getRunning() != null));
     }
 
+    /** Returns false if the shortage continues and no pod was evicted. */
     private boolean evictOne(Shortage shortage, Instant now) {
         List<Pod> pods =
                 parts.pods().get().stream().filter(PodUsage::isEvictable).toList();
         List<PodUsage> order = worthEvicting(shortage, parts.usage().of(shortage.signal(), pods)).stream()
                 .sorted(PodUsage.FIRST_TO_GO)
                 .toList();
+        // If the kernel has killed the cause during the measurement, the order starts with a bystander.
+        if (parts.pressure().get().due().stream().noneMatch(due -> due.signal() == shortage.signal())) {
+            return true;
+        }
         for (PodUsage usage : order) {
             Pod pod = usage.pod();
             String message = message(shortage, usage);

@@ -44,7 +44,7 @@ public final class PressureGauge {
     public synchronized Pressure look() {
         Instant now = clock.instant();
         Map<EvictionSignal, Level> levels = new EnumMap<>(EvictionSignal.class);
-        levels.put(EvictionSignal.MEMORY, new Level(machine.memoryAvailableBytes(), machine.memoryBytes()));
+        levels.put(EvictionSignal.MEMORY, new Level(machine.memoryForPods(), machine.memoryBytes()));
         long pids = machine.largestPid();
         levels.put(EvictionSignal.PIDS, new Level(machine.availablePids(pids), pids));
         // The data directory may be on a separate disk, and etcd fails when that disk is full.

@@ -191,6 +191,10 @@ public final class Cgroups {
         }
     }
 
+    public void limitMemory(String path, long bytes) {
+        write(path, unified ? "memory.max" : "memory.limit_in_bytes", Long.toString(bytes));
+    }
+
     /** True if the kernel enforces this limit on the processes of the cgroup. */
     public boolean hasPidsLimit(String path, long limit) {
         return words(file(path, "pids.max")).equals(List.of(Long.toString(limit)));

@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 
 /** Reads information about the host from /proc, /sys and /etc. Stateless. */
 public final class HostInfo {
+    /** The part of the default reservation that Kvorum and containerd do not use at rest. */
+    private static final long RESERVE_MARGIN_BYTES = 40L << 20;
+
     /** The Kubernetes name: amd64 or arm64. */
     public String architecture() {
         String name = System.getProperty("os.arch", "").toLowerCase(Locale.ROOT);
@@ -91,6 +94,19 @@ public final class HostInfo {
         return HostResources.LOCAL.availableBytes().orElse(0L);
     }
 
+    /** The available memory that eviction uses: the host's, or less if the pods are nearer to the limit of their common cgroup. */
+    public long memoryForPods() {
+        return allPods()
+                .flatMap(pods -> pods.availableBytes().stream())
+                .mapToLong(bytes -> bytes + RESERVE_MARGIN_BYTES)
+                .reduce(memoryAvailableBytes(), Math::min);
+    }
+
+    private static Stream<CgroupUsage> allPods() {
+        return Stream.of(CgroupDriver.values())
+                .map(driver -> new CgroupUsage(HostResources.LOCAL.cgroups(), driver.path("/kubepods")));
+    }
+
     /** The host's PID limit. */
     public long largestPid() {
         return HostResources.LOCAL.maxTasks();
@@ -107,9 +123,7 @@ public final class HostInfo {
 
     /** Returns the number of further processes and threads that pods can start, given {@link #largestPid}. */
     public long availablePids(long all) {
-        long ofPods = Stream.of(CgroupDriver.values())
-                .mapToLong(driver -> new CgroupUsage(HostResources.LOCAL.cgroups(), driver.path("/kubepods")).tasks())
-                .sum();
+        long ofPods = allPods().mapToLong(CgroupUsage::tasks).sum();
         return Math.min(all - processes(), podPidsOf(all) - ofPods);
     }
 

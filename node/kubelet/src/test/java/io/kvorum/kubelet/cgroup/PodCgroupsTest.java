@@ -16,7 +16,9 @@ import io.kvorum.kubelet.desired.PodResources;
 import io.kvorum.kubelet.desired.SetupFailed;
 import io.kvorum.kubelet.linux.CgroupDriver;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +69,22 @@ class PodCgroupsTest {
         assertThat(host.read("kubepods/cpu.weight")).isEqualTo("39");
         assertThat(host.read("kubepods/pids.max")).isEqualTo("32000");
         assertThat(host.read("kubepods/hugetlb.2MB.max")).isEqualTo(Long.toString(64L << 20));
+    }
+
+    @Test
+    void aNewReservationTakesNoMemoryFromRunningPods() throws IOException {
+        CgroupFixture host = new CgroupFixture(root, CgroupDriver.CGROUPFS);
+        host.provide("kubepods");
+        QosCgroups classes = host.classes(ReservedResources.NOTHING.plus("memory", new Quantity("512Mi")));
+        List<Long> limits = new ArrayList<>();
+
+        for (long used : List.of(1700L, 1800L, 1500L, 100L, 1530L)) {
+            Files.writeString(root.resolve("kubepods/memory.current"), Long.toString(used << 20));
+            classes.update();
+            limits.add(Long.parseLong(host.read("kubepods/memory.max")) >> 20);
+        }
+
+        assertThat(limits).containsExactly(1860L, 1860L, 1660L, 1536L, 1536L);
     }
 
     @Test

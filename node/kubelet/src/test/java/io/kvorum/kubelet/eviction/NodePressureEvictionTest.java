@@ -32,6 +32,7 @@ class NodePressureEvictionTest {
     private Pressure pressure = Pressure.NONE;
     private final Counters evictions = new Counters();
     private Runnable images = () -> {};
+    private Runnable onMeasurement = () -> {};
 
     private final NodePressureEviction eviction = new NodePressureEviction(
             new EvictionSettings(List.of(), Duration.ofMinutes(5), Duration.ofSeconds(20)),
@@ -43,6 +44,7 @@ class NodePressureEvictionTest {
                     },
                     () -> List.copyOf(pods),
                     (signal, measured) -> measured.stream()
+                            .map(this::measure)
                             .map(pod -> PodUsage.of(
                                     pod, signal, used.get(pod.getMetadata().getUid())))
                             .toList(),
@@ -91,6 +93,22 @@ class NodePressureEvictionTest {
                 .containsExactly(
                         "a 0 The node was low on resource: memory. Threshold quantity: 102400Ki, available: 51200Ki."
                                 + " The pod was using 235520Ki, its request is 65536Ki.");
+    }
+
+    @Test
+    void noPodIsEvictedIfTheKernelEndsTheShortageDuringTheMeasurement() {
+        pod("bystander", 0, 0, 5);
+        pressure = shortOf(EvictionSignal.MEMORY, Optional.empty());
+        onMeasurement = () -> pressure = Pressure.NONE;
+
+        eviction.step(START);
+
+        assertThat(acts).isEmpty();
+    }
+
+    private Pod measure(Pod pod) {
+        onMeasurement.run();
+        return pod;
     }
 
     @Test
