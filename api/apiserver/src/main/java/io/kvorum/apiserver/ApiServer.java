@@ -67,9 +67,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -375,6 +377,11 @@ public final class ApiServer implements Endpoint, AutoCloseable {
     /** Ends the present and future watches of network clients without an error, so that they resume at another server. */
     public void endRemoteWatches() {
         remoteWatches.interruptAll();
+    }
+
+    /** Rejects the writes that add data while there is a reason, as under memory pressure. */
+    public void rejectGrowthWhile(Supplier<Optional<String>> reason) {
+        memory.rejectGrowthWhile(reason);
     }
 
     /** Reports memory pressure. May run a garbage collection. */

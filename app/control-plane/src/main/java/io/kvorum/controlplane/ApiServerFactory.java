@@ -29,6 +29,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -146,13 +147,17 @@ public final class ApiServerFactory {
                         metrics,
                         clock,
                         random,
-                        List.of(HealthCheck.ofWrites(
-                                "etcd",
-                                "the store has " + store.outageReason(),
-                                () -> store.status().quorumLostAt() == null)),
+                        List.of(HealthCheck.ofWrites("etcd", () -> writeFailure(store))),
                         tasks));
         server.start();
         return server;
+    }
+
+    /** The text is public, so it omits the paths in the store's own message. */
+    private static Optional<String> writeFailure(Store store) {
+        return store.status().quorumLostAt() == null
+                ? store.trouble().map(_ -> "the store cannot write to its disk")
+                : Optional.of("the store has " + store.outageReason());
     }
 
     private Supplier<SSLContext> kubeletTls() {

@@ -24,6 +24,7 @@ import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.standby.Standby;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.nodestate.replaced.ReplacedDataUpkeep;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
@@ -33,6 +34,7 @@ import io.kvorum.server.failover.ForecastStartup;
 import io.kvorum.server.failover.OutageReporter;
 import io.kvorum.server.health.BootCheck;
 import io.kvorum.server.health.CrashCheck;
+import io.kvorum.server.health.DoctorSettings;
 import io.kvorum.server.health.HealthComponents;
 import io.kvorum.server.health.NodeChecks;
 import io.kvorum.server.health.ServerContext;
@@ -44,6 +46,7 @@ import io.kvorum.server.packaged.PackagedComponents;
 import io.kvorum.server.site.NodeContext;
 import io.kvorum.server.site.NodeRollouts;
 import io.kvorum.server.site.SiteStartup;
+import io.kvorum.server.store.DatastoreReserve;
 import io.kvorum.server.store.EmbeddedEtcd;
 import io.kvorum.server.store.ExternalDatastore;
 import io.kvorum.server.store.RemoteEtcd;
@@ -65,6 +68,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,6 +96,7 @@ final class Server implements AutoCloseable {
     private final NodeMonitor monitor;
     private final BootCheck boot;
     private volatile @Nullable VirtualIps virtualIps;
+    private Supplier<Optional<String>> diskShortage = Optional::empty;
 
     /**
      * Locks and checks the data directory, and selects the datastore. If it throws, nothing is left open.
@@ -197,6 +202,12 @@ final class Server implements AutoCloseable {
         ClusterMembership membership = store.open(files);
         logProgress("opened the datastore");
         directory.recordOpened(files, store);
+        if (DoctorSettings.storesData(config)) {
+            var reserve = new DatastoreReserve(NodeFile.DISK_RESERVE.in(config.dataDir()), () -> !(store.store() instanceof EmbeddedStore etcd) || etcd.members().all().size() <= 1);
+            parts.started("disk reserve", reserve).start();
+            monitor.watch(reserve::problems);
+            diskShortage = reserve::shortage;
+        }
         return membership;
     }
 
@@ -211,6 +222,7 @@ final class Server implements AutoCloseable {
         @Nullable NodeTunnels tunnels = config.cluster().isTunnelled() ? new NodeTunnels(new SecureRandom()) : null;
         ApiServer api = plane.startApi(
                 store.store(), membership, tunnels == null ? KubeletTunnels.none() : tunnels::listener, secrets.seal());
+        api.rejectGrowthWhile(diskShortage);
         EventRecorder events = startEvents(certificates, api);
         var cluster = new ClusterApi(api, certificates.supervisor());
         ServerComponent snapshots = started(store.snapshots(token::password, cluster, plane.metrics()));

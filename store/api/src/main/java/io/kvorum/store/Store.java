@@ -108,6 +108,11 @@ public interface Store extends AutoCloseable {
         return "no quorum";
     }
 
+    /** A problem of this replica that an operator must fix, such as a full disk; empty if there is none. */
+    default Optional<String> trouble() {
+        return Optional.empty();
+    }
+
     /** Calls the listener now and on every leadership change, in order, on a thread of the store. The listener must not block. */
     void onLeadership(LeadershipListener listener);
 

@@ -268,7 +268,7 @@ public final class EmbeddedStore implements Store {
         return damageRecord.damage();
     }
 
-    /** A problem that an operator must fix, such as a full disk; empty if there is none. */
+    @Override
     public Optional<String> trouble() {
         return health.trouble().or(this::troubleOfLog);
     }

@@ -28,8 +28,8 @@ public record HealthCheck(String name, Need need, Supplier<Optional<String>> fai
     }
 
     /** A check that {@code mode=read} skips. */
-    public static HealthCheck ofWrites(String name, String otherwise, Supplier<Boolean> isWell) {
-        return new HealthCheck(name, Need.WRITES, failure(otherwise, isWell), true);
+    public static HealthCheck ofWrites(String name, Supplier<Optional<String>> failure) {
+        return new HealthCheck(name, Need.WRITES, failure, true);
     }
 
     /** A check that fails while a background task has failed or hangs. */

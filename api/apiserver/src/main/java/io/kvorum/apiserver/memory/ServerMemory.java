@@ -20,9 +20,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -52,6 +54,7 @@ public final class ServerMemory {
     private final Counter rejected;
     private final AtomicLong nextReportNanos = new AtomicLong(System.nanoTime());
     private final AtomicBoolean isLogged = new AtomicBoolean();
+    private volatile Supplier<Optional<String>> otherShortage = Optional::empty;
 
     public ServerMemory(Registry registry, Heap heap, PrometheusRegistry metrics, InstantSource clock) {
         this.registry = registry;
@@ -100,6 +103,11 @@ public final class ServerMemory {
                 .register(metrics);
     }
 
+    /** Adds a shortage other than that of memory. */
+    public void rejectGrowthWhile(Supplier<Optional<String>> reason) {
+        otherShortage = reason;
+    }
+
     public Reservations reserve(String user, Exchange exchange) {
         ClientKey client = exchange.clientKey(user);
         ClientRequest request = exchange.clientRequest().orElse(null);
@@ -114,6 +122,9 @@ public final class ServerMemory {
         if (!addsData(request, bytes, oldBytes)) {
             return;
         }
+        otherShortage.get().ifPresent(reason -> {
+            throw insufficientStorage(reason);
+        });
         if (!pressure.isHigh()) {
             if (isLogged.get() && isLogged.getAndSet(false)) {
                 LOG.atInfo().log("memory pressure has ended; accepting writes again");
@@ -127,7 +138,11 @@ public final class ServerMemory {
                 && nextReportNanos.compareAndSet(due, System.nanoTime() + BETWEEN_REPORTS.toNanos())) {
             report(message);
         }
-        throw new ApiException(new ApiStatus(507, "InsufficientStorage", message, null));
+        throw insufficientStorage(message);
+    }
+
+    private static ApiException insufficientStorage(String message) {
+        return new ApiException(new ApiStatus(507, "InsufficientStorage", message, null));
     }
 
     /** May run a garbage collection. */

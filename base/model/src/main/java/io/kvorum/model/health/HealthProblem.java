@@ -31,6 +31,8 @@ public record HealthProblem(String kind, String object, Severity severity, Strin
         return is(ProblemKind.QUORUM_LOST)
                 || is(ProblemKind.DATASTORE_UNAVAILABLE)
                 || is(ProblemKind.DATASTORE_FULL)
+                || is(ProblemKind.DATASTORE_DISK_FULL)
+                || is(ProblemKind.SERVER_MEMORY_PRESSURE)
                 || is(ProblemKind.DATASTORE_CORRUPT);
     }
 

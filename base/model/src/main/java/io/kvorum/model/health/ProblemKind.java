@@ -69,6 +69,7 @@ public enum ProblemKind {
     VIRTUAL_IP_UNREACHABLE("VirtualIpUnreachable", CRITICAL, SHARED),
     VIRTUAL_IP_CONFLICT("VirtualIpConflict", CRITICAL, SHARED),
     DISK_SPACE_LOW("DiskSpaceLow", WARNING, REPORTED),
+    DATASTORE_DISK_FULL("DatastoreDiskFull", CRITICAL, REPORTED),
     VOLUME_FILLS_DISK("VolumeFillsDisk", WARNING, REPORTED),
     POD_STOPPED("PodStopped", ADVICE, REPORTED),
     DELETED_DATA_KEPT("DeletedDataKept", ADVICE, REPORTED),

@@ -223,7 +223,7 @@ record Remedy(String action, String check, String command) {
                         "Remove the address from that host, or exclude it from DHCP and proxy ARP. A reinstalled server may have started a second cluster.",
                         "pod-network",
                         "ip neighbour");
-            case DISK_SPACE_LOW ->
+            case DISK_SPACE_LOW, DATASTORE_DISK_FULL ->
                 new Remedy(
                         "Run `du -xh -d 2 | sort -h` in that directory to find what uses the space. `k3s crictl rmi --prune` removes unused images.",
                         "disk",

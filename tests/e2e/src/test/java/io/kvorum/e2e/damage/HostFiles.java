@@ -51,14 +51,14 @@ record HostFiles(Path root) {
                 .expectSuccess();
     }
 
-    /** The checksum of each regular file and the target of each link, sorted by path. */
+    /** The checksum of each regular file and the target of each link, sorted by path. Omits the disk reserve, which is never read. */
     Map<String, String> checksums() throws IOException {
         Map<String, String> checksums = new TreeMap<>();
         for (String directory : DIRECTORIES) {
             Path top = path(directory);
             try (Stream<Path> files =
                     Files.find(top, Integer.MAX_VALUE, (_, type) -> type.isRegularFile() || type.isSymbolicLink())) {
-                for (Path file : files.toList()) {
+                for (Path file : files.filter(each -> !each.endsWith("db/reserve")).toList()) {
                     checksums.put(directory + "/" + top.relativize(file), checksum(file));
                 }
             }

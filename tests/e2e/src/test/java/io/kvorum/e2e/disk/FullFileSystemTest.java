@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class FullFileSystemTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String DATA = "/var/lib/rancher/k3s";
+    private static final String RESERVE = DATA + "/server/db/reserve";
     private static final String SERVICE = "kvorum";
     private static final String LAUNCHER = Distribution.program("kvorum").toString();
     private static final List<String> GERMAN = List.of(
@@ -133,6 +134,7 @@ class FullFileSystemTest {
 
     private LoopDisk surviveFullDatabaseDisk(String type, String... flags) throws IOException {
         LoopDisk disk = startOn(type, flags);
+        deleteOnTheReserve(disk);
         fillUntilWritesFail(disk);
         stop("TERM");
         restartWhileFull(disk);
@@ -144,6 +146,20 @@ class FullFileSystemTest {
                 .noneMatch(mapping -> mapping.contains(" rw-s "));
         resume(disk);
         return disk;
+    }
+
+    private void deleteOnTheReserve(LoopDisk disk) {
+        for (int i = 0; i < 3; i++) {
+            kubectl("create", "configmap", "old-" + i, "--from-literal=value=" + VALUE).expectSuccess();
+        }
+        await("the reserve", () -> lab.exec("h1", LIMIT, "test", "-s", RESERVE).exitCode() == 0);
+        disk.fill();
+
+        await("a rejected write", () -> !write() && lastError.contains("only deletions"));
+        await("the deletions", () -> kubectl("delete", "configmap", "--ignore-not-found", "old-0", "old-1", "old-2").exitCode() == 0);
+
+        Shell.Outcome status = lab.exec("h1", LIMIT, Distribution.command("k3s", "status"));
+        assertThat(status.out()).contains("unavailable", "only deletions");
     }
 
     /** Keeps the launcher from resetting the locale, so that the JVM gets translated errors. */
@@ -168,9 +184,14 @@ class FullFileSystemTest {
         assertThat(lab.log("h1", SERVICE)).doesNotContain("SIGBUS");
     }
 
+    private void fillWithoutReserve(LoopDisk disk) {
+        lab.exec("h1", LIMIT, "rm", "-f", RESERVE).expectSuccess();
+        disk.fill();
+    }
+
     private void fillUntilWritesFail(LoopDisk disk) {
         await("an error that names the remedy", () -> {
-            disk.fill();
+            fillWithoutReserve(disk);
             for (int i = 0; i < 20; i++) { // the datastore first uses the free space within its files
                 if (!write()) {
                     return CLEAR_ERROR.matcher(lastError).find();
@@ -182,7 +203,7 @@ class FullFileSystemTest {
     }
 
     private void restartWhileFull(LoopDisk disk) {
-        disk.fill();
+        fillWithoutReserve(disk);
         int logged = lab.log("h1", SERVICE).length();
         lab.spawn("h1", SERVICE, server);
         await("the restart", () -> {

@@ -1,0 +1,131 @@
+package io.kvorum.server.store;
+
+import io.kvorum.model.health.NodeProblem;
+import io.kvorum.model.health.ProblemKind;
+import io.kvorum.model.linux.DiskSpace;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.process.Command;
+import io.kvorum.process.CommandFailed;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds space on the datastore's disk in a file, and releases it when the disk is full, so that deletions, leases and status updates still
+ * commit. It releases a quarter at a time, because the cause may still be writing. One owner starts and closes it; the queries are
+ * thread-safe.
+ */
+public final class DatastoreReserve implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DatastoreReserve.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
+    private static final Duration RELEASE_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration REFILL_INTERVAL = Duration.ofMinutes(1);
+    private static final long MIB = 1 << 20;
+    /** With less, deletions fail too, and the datastore's own error is the accurate one. */
+    private static final long USEFUL_BYTES = 256 << 10;
+    /** The reserve must not take a node below its default eviction threshold of 5 %. */
+    private static final int FREE_PERCENT_AFTER_REFILL = 6;
+
+    private final Path file;
+    private final BooleanSupplier isOnlyMember;
+    private final BackgroundTask task = BackgroundTask.named("disk-reserve")
+            .every(INTERVAL)
+            .expecting(IOException.class)
+            .backoff(INTERVAL, INTERVAL)
+            .uninterruptible()
+            .build(this::step);
+
+    private @Nullable FileStore knownDisk;
+    /** False at the start, because a copy of the file may have holes. */
+    private boolean isComplete;
+
+    private long releaseNanos = System.nanoTime();
+    private long refillNanos = System.nanoTime();
+    private volatile boolean isScarce;
+
+    /** @param isOnlyMember false if other members can commit without this disk */
+    public DatastoreReserve(Path file, BooleanSupplier isOnlyMember) {
+        this.file = file;
+        this.isOnlyMember = isOnlyMember;
+    }
+
+    public void start() {
+        task.start();
+    }
+
+    /** Returns the reason to reject the writes that add data, which would use up the reserve. */
+    public Optional<String> shortage() {
+        return isScarce
+                ? Optional.of(
+                        "the disk of %s is full, so only deletions, leases and status updates are accepted; free some space"
+                                .formatted(file.getParent()))
+                : Optional.empty();
+    }
+
+    public List<NodeProblem> problems() {
+        return shortage().map(text -> new NodeProblem(ProblemKind.DATASTORE_DISK_FULL, text)).stream()
+                .toList();
+    }
+
+    private void step() throws IOException {
+        FileStore disk = knownDisk == null ? Files.getFileStore(file.getParent()) : knownDisk;
+        knownDisk = disk;
+        long total = disk.getTotalSpace();
+        long size = Math.min(total / 16, Math.clamp(total / 100, 16 * MIB, 64 * MIB));
+        long free = DiskSpace.freeBytes(disk);
+        long held = file.toFile().length();
+        long now = System.nanoTime();
+        isScarce = free < size / 2 && held + free >= USEFUL_BYTES && isOnlyMember.getAsBoolean();
+        if (free < size / 8 && held > 0 && now - releaseNanos >= 0) {
+            release(Math.max(0, held - size / 4));
+            releaseNanos = now + RELEASE_INTERVAL.toNanos();
+            refillNanos = now + REFILL_INTERVAL.toNanos();
+        } else if ((!isComplete || held < size)
+                && now - refillNanos >= 0
+                && free > 2 * size
+                && disk.getUsableSpace() - size > total / 100 * FREE_PERCENT_AFTER_REFILL) {
+            refillNanos = now + REFILL_INTERVAL.toNanos();
+            refill(size);
+        }
+    }
+
+    private void release(long keptBytes) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            // Some file systems reuse the blocks only after a sync.
+            channel.truncate(keptBytes).force(true);
+        }
+        LOG.atWarn()
+                .addKeyValue("file", file)
+                .addKeyValue("bytes-left", keptBytes)
+                .log("the datastore's disk is full; released a part of its reserve");
+    }
+
+    private void refill(long size) {
+        try {
+            Command.of(REFILL_INTERVAL, "fallocate", "-l", Long.toString(size), file.toString())
+                    .runOrThrow();
+            isComplete = true;
+        } catch (CommandFailed failure) {
+            refillNanos = System.nanoTime() + Duration.ofHours(6).toNanos();
+            LOG.atWarn()
+                    .addKeyValue("file", file)
+                    .addKeyValue("reason", failure.getMessage())
+                    .log("failed to reserve disk space for the datastore");
+        }
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+}
