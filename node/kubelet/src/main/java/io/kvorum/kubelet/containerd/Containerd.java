@@ -91,7 +91,7 @@ public final class Containerd implements AutoCloseable {
      * Starts or adopts containerd. Returns when it responds, or after ten seconds: its recovery takes longer with each container, so the
      * supervisor continues to wait as long as the process lives.
      *
-     * @throws ContainerdUnavailable if containerd cannot be started, or exits in that time
+     * @throws ContainerdUnavailable if containerd cannot be configured
      */
     public void start() {
         prepareRunDirectory();
@@ -104,11 +104,22 @@ public final class Containerd implements AutoCloseable {
             markResponding();
         } else {
             previous.ifPresent(this::replace);
-            launch();
-            awaitAnswer();
+            launchFirst();
         }
         supervisor.start();
         logRotation.start();
+    }
+
+    /** The control plane must run without containerd, so the supervisor handles a failure. */
+    private void launchFirst() {
+        try {
+            launch();
+            awaitAnswer();
+        } catch (ContainerdUnavailable failure) {
+            LOG.atError()
+                    .addKeyValue("reason", failure.getMessage())
+                    .log("containerd did not start, will retry; the node is not Ready until it responds");
+        }
     }
 
     /** The next containerd would not know the containers of a deleted database, and their pods would run twice. */

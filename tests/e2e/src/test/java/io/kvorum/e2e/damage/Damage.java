@@ -13,7 +13,10 @@ enum Damage {
     EMPTY,
     HALVE,
     ZERO,
-    FLIP;
+    FLIP,
+    MIDDLE;
+
+    private static final int PAGE_BYTES = 4096;
 
     /** Links and empty files can only be deleted. */
     boolean appliesTo(Path file) throws IOException {
@@ -35,8 +38,19 @@ enum Damage {
                     case HALVE -> Arrays.copyOf(content, content.length / 2);
                     case ZERO -> new byte[content.length];
                     case FLIP -> flip(content, new SplittableRandom(seed));
+                    case MIDDLE -> zeroMiddle(content);
                 });
         Files.setLastModifiedTime(file, modified);
+    }
+
+    /** Zeroes the page in the middle of the used bytes, or about a third of a small file. */
+    private static byte[] zeroMiddle(byte[] content) {
+        int[] used = IntStream.range(0, content.length).filter(i -> content[i] != 0).toArray();
+        int middle = used.length == 0 ? 0 : used[used.length / 2];
+        int length = Math.clamp(content.length / 3, 1, PAGE_BYTES);
+        int start = middle / length * length;
+        Arrays.fill(content, start, Math.min(content.length, start + length), (byte) 0);
+        return content;
     }
 
     /** Prefers bytes that are not zero, because most of a preallocated file is unused. */

@@ -177,23 +177,40 @@ class RuntimeRepairTest {
         Await.until("the lock", LIMIT, () -> lab.log("h1", "lock").contains("locked"));
         server.start();
         try {
-            Await.until(
-                    "a NotReady node",
-                    LIMIT,
-                    () -> server.tryKubectl("get", "nodes", "-o", "yaml").out().contains("container runtime is down"),
-                    server::log);
-            server.kubectl("create", "namespace", "meanwhile");
-            Await.until(
-                    "a controller's write",
-                    LIMIT,
-                    () -> server.tryKubectl("get", "-n", "meanwhile", "serviceaccount/default")
-                                    .exitCode()
-                            == 0);
+            awaitControlPlaneWithoutRuntime("meanwhile");
         } finally {
             lab.kill("h1", "lock", "KILL");
         }
         server.awaitReady();
         awaitOneServingContainer();
+    }
+
+    @Test
+    void theControlPlaneRunsWhileContainerdExitsAtEachStart() {
+        stop();
+        run("mv io.containerd.content.v1.content aside; touch io.containerd.content.v1.content");
+        server.start();
+        try {
+            awaitControlPlaneWithoutRuntime("despite");
+        } finally {
+            run("rm io.containerd.content.v1.content; mv aside io.containerd.content.v1.content");
+        }
+
+        server.awaitReady();
+        awaitOneServingContainer();
+    }
+
+    private static void awaitControlPlaneWithoutRuntime(String namespace) {
+        Await.until(
+                "a NotReady node",
+                LIMIT,
+                () -> server.tryKubectl("get", "nodes", "-o", "yaml").out().contains("container runtime is down"),
+                server::log);
+        server.kubectl("create", "namespace", namespace);
+        Await.until(
+                "a controller's write",
+                LIMIT,
+                () -> server.tryKubectl("get", "-n", namespace, "serviceaccount/default").exitCode() == 0);
     }
 
     private static void stop() {
