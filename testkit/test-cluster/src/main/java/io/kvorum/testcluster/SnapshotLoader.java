@@ -3,6 +3,7 @@ package io.kvorum.testcluster;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
+import io.kvorum.model.compression.Decompression;
 import io.kvorum.mvcc.Operation;
 import io.kvorum.snapshot.SnapshotFile;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
@@ -52,12 +53,10 @@ final class SnapshotLoader {
 
     private static SortedMap<Key, Bytes> readZip(Path zip) throws IOException {
         Path unpacked = Files.createTempFile("kvorum-snapshot-", ".db");
-        try (var in = new ZipInputStream(Files.newInputStream(zip));
-                var out = FileChannel.open(unpacked, StandardOpenOption.WRITE)) {
-            if (in.getNextEntry() == null) {
-                throw new IOException("it is not a zip file, or it is empty");
-            }
-            out.transferFrom(Channels.newChannel(in), 0, MAX_UNPACKED_BYTES);
+        try (var file = Files.newInputStream(zip);
+                var in = Decompression.firstZipEntry(file, MAX_UNPACKED_BYTES);
+                var out = Files.newOutputStream(unpacked)) {
+            in.transferTo(out);
             return read(unpacked);
         } finally {
             Files.delete(unpacked);

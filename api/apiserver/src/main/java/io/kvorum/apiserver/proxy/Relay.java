@@ -5,6 +5,7 @@ import io.kvorum.http.Exchange;
 import io.kvorum.http.Headers;
 import io.kvorum.http.ResponseHead;
 import io.kvorum.http.websocket.WebSocket;
+import io.kvorum.model.compression.Decompression;
 import io.kvorum.pki.InsecureTrustManager;
 import io.kvorum.pki.Trust;
 import io.kvorum.spdy.SpdyConnection;
@@ -27,6 +28,7 @@ import javax.net.ssl.SSLContext;
 
 /** Forwards a request to a backend and streams the response back. Thread-safe. */
 final class Relay {
+    private static final long MAX_PAGE_BYTES = 256L << 20;
     private static final int BUFFER_BYTES = 16 * 1024;
     private static final int ERROR_BYTES = 2048;
     /** Matches a redirect without a scheme, a host, percent-encoding or {@code ..}, which stays below the proxy's path. */
@@ -114,7 +116,7 @@ final class Relay {
             }
             boolean isCompressed = headers.first("Content-Encoding").isPresent();
             headers.remove("Content-Encoding");
-            try (InputStream page = isCompressed ? new GZIPInputStream(body) : body) {
+            try (InputStream page = isCompressed ? Decompression.gzip(body, MAX_PAGE_BYTES) : body) {
                 pump(page, new HtmlLinks(exchange.respond(response.status()), urls));
             }
         }

@@ -1,5 +1,6 @@
 package io.kvorum.server.node;
 
+import io.kvorum.model.compression.Decompression;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +42,8 @@ final class KernelModules {
             return Optional.of(index.contains("/" + module + ".ko"));
         }
         // Without the list of modules, no module can be loaded.
-        try (InputStream configuration = new GZIPInputStream(Files.newInputStream(host.resolve("proc/config.gz")))) {
+        try (InputStream file = Files.newInputStream(host.resolve("proc/config.gz"));
+ InputStream configuration = Decompression.gzip(file, 16 << 20)) {
             return Optional.of(new String(configuration.readAllBytes(), StandardCharsets.UTF_8)
                     .contains("\nCONFIG_" + option + "=y"));
         } catch (IOException missing) {

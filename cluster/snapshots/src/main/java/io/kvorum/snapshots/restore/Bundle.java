@@ -1,6 +1,7 @@
 package io.kvorum.snapshots.restore;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.model.compression.Decompression;
 import io.kvorum.pki.EncryptedEnvelope;
 import io.kvorum.pki.EnvelopeKey;
 import io.kvorum.pki.PkiException;
@@ -42,7 +43,6 @@ public final class Bundle {
             """;
 
     private static final long MAX_SEALED_BYTES = 64L << 20;
-    private static final int BUFFER_BYTES = 1 << 18;
 
     private final Path file;
 
@@ -127,8 +127,8 @@ public final class Bundle {
      */
     public BundleContent content(EnvelopeKey seal) {
         try (var zip = new ZipFile(file.toFile());
-                InputStream in = zip.getInputStream(entry(zip, SEALED))) {
-            String sealed = new String(in.readNBytes((int) MAX_SEALED_BYTES), StandardCharsets.UTF_8);
+                InputStream in = Decompression.zipEntry(zip, entry(zip, SEALED), MAX_SEALED_BYTES)) {
+            String sealed = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             Optional<byte[]> opened = EncryptedEnvelope.open(sealed, seal);
             return BundleContent.parse(opened.orElseThrow(() ->
                     new SnapshotOperationFailed("%s does not decrypt the bundle %s".formatted(named(seal), file))));
@@ -156,29 +156,16 @@ public final class Bundle {
         try (var zip = new ZipFile(file.toFile())) {
             ZipEntry entry = entry(zip, DATABASE);
             Files.deleteIfExists(part);
-            try (InputStream in = zip.getInputStream(entry);
+            try (InputStream in = Decompression.zipEntry(zip, entry, entry.getSize());
                     FileChannel channel = ownersFile(part);
                     OutputStream out = Channels.newOutputStream(channel)) {
-                copy(in, out, entry.getSize());
+                in.transferTo(out);
                 channel.force(true);
             }
             AtomicFile.publish(part, target);
         } catch (IOException e) {
             throw new SnapshotOperationFailed(
                     "the bundle %s is damaged or cannot be unpacked: %s".formatted(file, e), e);
-        }
-    }
-
-    /** Copies an archive entry, which may contain more data than its declared size. */
-    private static void copy(InputStream in, OutputStream out, long size) throws IOException {
-        byte[] buffer = new byte[BUFFER_BYTES];
-        long done = 0;
-        for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-            done += read;
-            if (done > size) {
-                throw new IOException("it is larger than its declared size");
-            }
-            out.write(buffer, 0, read);
         }
     }
 

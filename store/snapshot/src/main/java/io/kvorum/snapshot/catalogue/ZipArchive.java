@@ -1,5 +1,6 @@
 package io.kvorum.snapshot.catalogue;
 
+import io.kvorum.model.compression.Decompression;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
 import java.io.BufferedInputStream;
@@ -25,6 +26,8 @@ import java.util.zip.ZipOutputStream;
 /** A compressed snapshot in K3s's format: a zip archive with one file. Stateless. */
 final class ZipArchive {
     private static final int BUFFER_BYTES = 1 << 18;
+    /** Eight times the largest quota that etcd recommends. */
+    private static final long MAX_VERIFIED_BYTES = 64L << 30;
 
     private ZipArchive() {}
 
@@ -35,7 +38,7 @@ final class ZipArchive {
                 ZipOutputStream out = new ZipOutputStream(file);
                 InputStream in = Files.newInputStream(plain)) {
             out.putNextEntry(new ZipEntry(entryName));
-            copy(in, out, Long.MAX_VALUE, progress);
+            copy(in, out, progress);
             out.closeEntry();
             out.finish();
             channel.force(true);
@@ -51,16 +54,10 @@ final class ZipArchive {
      */
     static void unpack(Path zip, Path plain, long maxBytes) {
         try (InputStream file = Files.newInputStream(zip);
-                ZipInputStream in = new ZipInputStream(file);
+                InputStream in = Decompression.firstZipEntry(file, maxBytes);
                 FileChannel channel = secretFile(plain);
                 OutputStream out = Channels.newOutputStream(channel)) {
-            if (in.getNextEntry() == null) {
-                throw damaged(zip, "it is not a zip file, or it is empty");
-            }
-            copy(in, out, maxBytes, done -> {});
-            if (in.read() >= 0) {
-                throw damaged(zip, "it contains more than %d bytes, which do not fit on the disk".formatted(maxBytes));
-            }
+            copy(in, out, _ -> {});
         } catch (ZipException e) {
             throw damaged(zip, "it cannot be unpacked: " + e.getMessage());
         } catch (java.io.EOFException e) {
@@ -72,11 +69,11 @@ final class ZipArchive {
 
     /** Verifies the archive's checksum without using disk space. */
     static void verify(Path zip) throws IOException {
-        try (var in = new ZipInputStream(new BufferedInputStream(Files.newInputStream(zip), BUFFER_BYTES))) {
-            if (in.getNextEntry() == null) {
-                throw damaged(zip, "it is not a zip file, or it is empty");
-            }
+        try (InputStream file = new BufferedInputStream(Files.newInputStream(zip), BUFFER_BYTES);
+                InputStream in = Decompression.firstZipEntry(file, MAX_VERIFIED_BYTES)) {
             in.transferTo(OutputStream.nullOutputStream());
+        } catch (ZipException e) {
+            throw damaged(zip, "it cannot be unpacked: " + e.getMessage());
         }
     }
 
@@ -88,15 +85,10 @@ final class ZipArchive {
         }
     }
 
-    private static void copy(InputStream in, OutputStream out, long maxBytes, LongConsumer progress)
-            throws IOException {
+    private static void copy(InputStream in, OutputStream out, LongConsumer progress) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
         long done = 0;
-        while (done < maxBytes) {
-            int read = in.read(buffer, 0, (int) Math.min(BUFFER_BYTES, maxBytes - done));
-            if (read < 0) {
-                return;
-            }
+        for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
             out.write(buffer, 0, read);
             done += read;
             progress.accept(done);
