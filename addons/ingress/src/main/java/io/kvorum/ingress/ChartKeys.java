@@ -97,11 +97,13 @@ final class ChartKeys {
             List<String> section = List.copyOf(corrected);
             corrected.add(segment);
             if (!isDefined(corrected)) {
-                Optional<String> sibling = NearestSpelling.of(
-                        segment,
-                        KEYS.stream()
-                                .filter(key -> key.segments().size() > section.size() && key.covers(section))
-                                .map(key -> key.segments().get(section.size())));
+                List<String> siblings = KEYS.stream()
+                        .filter(key -> key.segments().size() > section.size() && key.covers(section))
+                        .map(key -> key.segments().get(section.size()))
+                        .distinct()
+                        .toList();
+                boolean isOnlyChoice = siblings.size() == 1 && corrected.size() == path.size();
+                Optional<String> sibling = isOnlyChoice ? Optional.of(siblings.getFirst()) : NearestSpelling.of(segment, siblings.stream());
                 if (sibling.isEmpty()) {
                     return Optional.empty();
                 }

@@ -22,6 +22,7 @@ class UnappliedValuesTest {
         ports: {web: {exposePort: 81}}                   | ports.web.exposePort                 | ports.web.exposedPort
         ports: {web: {exposed: false}}                   | ports.web.exposed                    | ports.web.expose
         ports: {web: {expose: {defaults: false}}}        | ports.web.expose.defaults            | ports.web.expose.default
+        ports: {mqtt: {port: 1883, expose: {enabled: true}}} | ports.mqtt.expose.enabled    | ports.mqtt.expose.default
         ports: {web: {enabled: false}}                   | ports.web.enabled                    | ports.web.tls.enabled
         web: {forwardedHeaders: {insecure: true}}        | web.forwardedHeaders.insecure        | ports.web.forwardedHeaders.insecure
         Ports: {web: null}                               | Ports.web                            | ports.web

@@ -40,7 +40,7 @@ public final class StatusClient {
                 });
         if (Files.notExists(directory) && Files.isDirectory(dataDirectory.resolve("agent"))) {
             throw new OperatorError(
-                    "this node is an agent: run this command on a server, or run `k3s doctor` to check this node");
+                    "no server has started on this host, or this node is an agent: run `k3s doctor` to check it, or run this command on a server");
         }
         this.server = server;
         this.client = new ServerClient(server, Trust.forLocalAdmin(directory));

@@ -58,15 +58,20 @@ public record DoctorReport(Instant time, String node, String role, String config
                 List.of("Checked from %s %s, with the flags of %s.".formatted(role, node, configuration), ""));
         checks.forEach(check -> describe(check, lines));
         lines.add("");
-        lines.add("%d passed, %d failed, %d skipped, %d not applicable"
-                .formatted(
-                        count(CheckResult.Status.PASSED),
-                        count(CheckResult.Status.FAILED),
-                        count(CheckResult.Status.SKIPPED),
-                        count(CheckResult.Status.NOT_APPLICABLE)));
+        lines.add(totals());
         return lines.stream()
                 .map(line -> line.replaceAll("[\\p{Cc}\\p{Cf}]", "?") + "\n")
                 .collect(Collectors.joining());
+    }
+
+    /** Omits "0 failed" if a check could not run, because that check might have failed. */
+    private String totals() {
+        long skipped = count(CheckResult.Status.SKIPPED);
+        String others = exitCode() == EXIT_SKIPPED
+                ? "%d could not run".formatted(skipped)
+                : "%d failed, %d skipped".formatted(count(CheckResult.Status.FAILED), skipped);
+        return "%d passed, %s, %d not applicable"
+                .formatted(count(CheckResult.Status.PASSED), others, count(CheckResult.Status.NOT_APPLICABLE));
     }
 
     private static void describe(CheckResult check, List<String> lines) {
