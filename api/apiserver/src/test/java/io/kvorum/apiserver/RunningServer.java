@@ -66,6 +66,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -158,7 +159,7 @@ final class RunningServer implements AutoCloseable {
                         clock,
                         new SecureRandom(),
                         List.of(HealthCheck.ofWrites(
-                                "etcd", "no quorum", () -> store.status().quorumLostAt() == null)),
+                                "etcd", () -> Optional.ofNullable(store.status().quorumLostAt()).map(_ -> "no quorum"))),
                         tasks));
         api.start();
         listener = listener(api, LeafProfile.server("server", List.of("127.0.0.1", "localhost")));

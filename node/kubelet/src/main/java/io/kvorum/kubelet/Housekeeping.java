@@ -3,6 +3,7 @@ package io.kvorum.kubelet;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.kvorum.client.ObjectKey;
 import io.kvorum.client.event.EventRecorder;
 import io.kvorum.cri.CriException;
 import io.kvorum.kubelet.cgroup.PodCgroups;
@@ -10,9 +11,11 @@ import io.kvorum.kubelet.config.EvictionSignal;
 import io.kvorum.kubelet.config.KubeletConfig;
 import io.kvorum.kubelet.containerd.ImageLists;
 import io.kvorum.kubelet.csi.CsiVolumeStatistics;
+import io.kvorum.kubelet.eviction.ConnectionFloods;
 import io.kvorum.kubelet.eviction.NodePressureEviction;
 import io.kvorum.kubelet.eviction.OomKills;
 import io.kvorum.kubelet.eviction.PodEvictor;
+import io.kvorum.kubelet.eviction.PodReports;
 import io.kvorum.kubelet.eviction.PodStops;
 import io.kvorum.kubelet.eviction.PodUsageMeter;
 import io.kvorum.kubelet.eviction.PressureGauge;
@@ -23,6 +26,8 @@ import io.kvorum.kubelet.meter.Counters;
 import io.kvorum.kubelet.mirror.ImageCopies;
 import io.kvorum.kubelet.plugin.PluginFailed;
 import io.kvorum.kubelet.server.LogRotation;
+import io.kvorum.model.health.NodeMonitor;
+import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.process.CommandFailed;
 import java.io.UncheckedIOException;
@@ -56,6 +61,12 @@ final class Housekeeping implements AutoCloseable {
     private final PodStops stops;
     private final InstantSource clock;
     private final List<BackgroundTask> tasks = new CopyOnWriteArrayList<>();
+    private final PodReports stopped = new PodReports(
+            ProblemKind.POD_STOPPED,
+            Duration.ofHours(1),
+            "pods were stopped or evicted in the last hour, because they used too much of a resource");
+    private final PodReports noisy =
+            new PodReports(ProblemKind.POD_NOISY, Duration.ofMinutes(2), "pods put a heavy load on the node");
 
     Housekeeping(KubeletContext context, CsiVolumeStatistics statistics, PodCgroups cgroups, PodStops stops) {
         this.config = context.config();
@@ -83,7 +94,7 @@ final class Housekeeping implements AutoCloseable {
                                 runtime.credentials().provided(image).stream().findFirst(),
                                 config.images().pullDeadline()));
         LogRotation rotation =
-                new LogRotation(runtime.cri(), limits.containerLogBytes(), limits.containerLogFiles(), clock);
+                new LogRotation(runtime.cri(), limits.containerLogBytes(), limits.containerLogFiles(), clock, pod -> noisy.add(pod, "log"));
         RuntimeImages images = new RuntimeImages(
                 runtime.cri(),
                 config.paths().containerdRoot(),
@@ -93,8 +104,13 @@ final class Housekeeping implements AutoCloseable {
         ImageGarbageCollector cleaner = new ImageGarbageCollector(images, limits.images(), clock);
         NodePressureEviction pressureEviction = pressureEviction(pods, evictor, recorder, cleaner, evictions);
         repeat("volume-conditions", VOLUME_CHECK_INTERVAL, DEADLINE, () -> tellTroubles(pods.get(), recorder));
-        repeat("log-rotation", INTERVAL, DEADLINE, rotation::rotate);
-        repeat("pod-limits", INTERVAL, DEADLINE, () -> pods.get().forEach(this::enforceLimits));
+        tasks.add(task("log-rotation", INTERVAL, DEADLINE)
+                .every(() -> rotation.isUrgent() ? Duration.ofSeconds(1) : INTERVAL)
+                .start(rotation::rotate));
+        repeat("pod-limits", INTERVAL, DEADLINE, () -> {
+            pods.get().forEach(this::enforceLimits);
+            ConnectionFloods.among(pods.get(), cgroups).forEach(pod -> noisy.add(ObjectKey.of(pod), "connections"));
+        });
         // On a separate thread, because a registry may be slow.
         repeat("image-lists", INTERVAL, IMAGE_LIST_DEADLINE, lists::pullNew);
         repeat("node-pressure-eviction", INTERVAL, DEADLINE, () -> {
@@ -110,7 +126,7 @@ final class Housekeeping implements AutoCloseable {
     private void enforceLimits(Pod pod) {
         cgroups.boundMemoryVolumes(pod);
         if (OomKills.hasExhaustedNode(pod, clock.instant().minus(Duration.ofMinutes(1)))) {
-            stops.report(pod, EvictionSignal.MEMORY.resource());
+            stopped.add(ObjectKey.of(pod), EvictionSignal.MEMORY.resource());
         }
         if (cgroups.leaksProcesses(pod)) {
             restart(pod);
@@ -119,7 +135,7 @@ final class Housekeeping implements AutoCloseable {
 
     /** As after an OOM kill, the containers restart with a back-off. Evictions would create a failed pod each time. */
     private void restart(Pod pod) {
-        stops.report(pod, EvictionSignal.PIDS.resource());
+        stopped.add(ObjectKey.of(pod), EvictionSignal.PIDS.resource());
         stops.stop(
                 pod,
                 Duration.ZERO,
@@ -161,7 +177,7 @@ final class Housekeeping implements AutoCloseable {
                         evictor,
                         (reason, message) -> recorder.record(node, EventRecorder.WARNING, reason, message),
                         evictions,
-                        stops::report));
+                        (pod, resource) -> stopped.add(ObjectKey.of(pod), resource)));
     }
 
     /** The images that must stay available even if no pod currently uses them. */
@@ -174,13 +190,21 @@ final class Housekeeping implements AutoCloseable {
     }
 
     private void repeat(String name, Duration interval, Duration deadline, BackgroundTask.Step step) {
-        tasks.add(BackgroundTask.named(name)
+        tasks.add(task(name, interval, deadline).start(step));
+    }
+
+    private static BackgroundTask.Builder task(String name, Duration interval, Duration deadline) {
+        return BackgroundTask.named(name)
                 .every(interval)
                 .deadline(deadline)
                 .expecting(CriException.class, CommandFailed.class, PluginFailed.class, UncheckedIOException.class)
                 .backoff(INTERVAL, interval)
-                .uninterruptible()
-                .start(step));
+                .uninterruptible();
+    }
+
+    void addChecksTo(NodeMonitor monitor) {
+        monitor.watch(stopped::problems);
+        monitor.watch(noisy::problems);
     }
 
     @Override

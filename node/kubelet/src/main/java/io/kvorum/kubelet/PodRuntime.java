@@ -108,7 +108,7 @@ final class PodRuntime implements AutoCloseable {
     private final PodVolumes volumes;
     private final StaticPods staticPods;
     private final PodWorkers workers;
-    private final PodStops stops;
+    private final Housekeeping housekeeping;
     private final FillingVolumes fillingVolumes;
     private final StartupSequence startup;
 
@@ -155,9 +155,9 @@ final class PodRuntime implements AutoCloseable {
                 "ephemeral storage eviction",
                 new EphemeralStorageEviction(
                         config.paths(), this::pods, workers::layerBytes, workers::evict, meters.evictions()));
-        this.stops = new PodStops(runtime.cri(), context.events());
-        this.fillingVolumes = parts.started("filling volumes", fillingVolumes());
-        var housekeeping =
+        var stops = new PodStops(runtime.cri(), context.events());
+        this.fillingVolumes = parts.started("filling volumes", fillingVolumes(stops));
+        this.housekeeping =
                 parts.started("housekeeping", new Housekeeping(context, volumeStatistics, podCgroups, stops));
         this.startup = new StartupSequence("pod-runtime-startup")
                 .then(qosCgroups::start)
@@ -212,7 +212,7 @@ final class PodRuntime implements AutoCloseable {
 
     void addChecksTo(NodeMonitor monitor) {
         monitor.watch(fillingVolumes::problems);
-        monitor.watch(stops::problems);
+        housekeeping.addChecksTo(monitor);
     }
 
     ImageCopies copies() {
@@ -278,7 +278,7 @@ final class PodRuntime implements AutoCloseable {
         LOG.atInfo().addKeyValue("node", context.nodeName()).log("the kubelet is running pods");
     }
 
-    private FillingVolumes fillingVolumes() {
+    private FillingVolumes fillingVolumes(PodStops stops) {
         var disks = new FillingVolumes.Disks(
                 List.of(
                         config.paths().agent(),

@@ -72,6 +72,7 @@ public enum ProblemKind {
     DATASTORE_DISK_FULL("DatastoreDiskFull", CRITICAL, REPORTED),
     VOLUME_FILLS_DISK("VolumeFillsDisk", WARNING, REPORTED),
     POD_STOPPED("PodStopped", ADVICE, REPORTED),
+    POD_NOISY("PodNoisy", ADVICE, REPORTED),
     DELETED_DATA_KEPT("DeletedDataKept", ADVICE, REPORTED),
     DELETED_DATA_ERASED("DeletedDataErased", ADVICE, REPORTED),
     DISK_NOT_MOUNTED("DiskNotMounted", WARNING, REPORTED),
@@ -153,7 +154,7 @@ public enum ProblemKind {
     /** Returns true if a message may contain the names of workloads or claims. */
     public boolean namesTenants() {
         return scope == TENANT
-                || List.of(DELETED_DATA_KEPT, DELETED_DATA_ERASED, VOLUME_FILLS_DISK, POD_STOPPED)
+                || List.of(DELETED_DATA_KEPT, DELETED_DATA_ERASED, VOLUME_FILLS_DISK, POD_STOPPED, POD_NOISY)
                         .contains(this);
     }
 

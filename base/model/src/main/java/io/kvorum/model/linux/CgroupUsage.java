@@ -1,7 +1,9 @@
 package io.kvorum.model.linux;
 
+import java.io.File;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The usage and the limits of a cgroup with its descendants, on cgroup v2 or v1. A usage is 0 if the cgroup is missing. Thread-safe.
@@ -44,6 +46,15 @@ public record CgroupUsage(Path root, String path) {
                 .value()
                 .or(() -> v1("pids", "pids.current").value())
                 .orElse(0L);
+    }
+
+    /** Returns the ID of a process in one of the cgroup's children. */
+    public Optional<Long> anyProcess() {
+        return Stream.of(root, root.resolve("pids"))
+                .flatMap(hierarchy -> Stream.ofNullable(hierarchy.resolve(path.substring(1)).toFile().listFiles(File::isDirectory)))
+                .flatMap(Stream::of)
+                .flatMap(child -> new ProcFile(child.toPath().resolve("cgroup.procs")).value().stream())
+                .findFirst();
     }
 
     public Optional<Long> memoryLimit() {

@@ -5,21 +5,25 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A procfs file with one named value per line. Each call reads the file; a value is empty if it is missing or the file is unreadable. */
 public record ProcFile(Path path) {
     private static final int MAX_BYTES = 64 << 10;
+    /** Bounded, because all patterns are constants of the callers. */
+    private static final Map<String, Pattern> PATTERNS = new ConcurrentHashMap<>();
 
     /** Returns the value of a line such as {@code MemTotal: 1000 kB}, in bytes. */
     public Optional<Long> bytes(String field) {
         return number(field + ":").map(kibibytes -> kibibytes << 10);
     }
 
-    /** Returns the number that follows the title at the start of a line. */
-    Optional<Long> number(String title) {
+    /** Returns the number that follows the title, a regular expression, at the start of a line. */
+    public Optional<Long> number(String title) {
         return match(title + "\\s+(\\d{1,18})\\b");
     }
 
@@ -32,7 +36,7 @@ public record ProcFile(Path path) {
     Optional<Long> match(String pattern) {
         // A file in /proc/sys returns data only to the first read, which must therefore be large enough.
         try (InputStream in = Files.newInputStream(path)) {
-            Matcher line = Pattern.compile("(?m)^" + pattern)
+            Matcher line = PATTERNS.computeIfAbsent(pattern, _ -> Pattern.compile("(?m)^" + pattern))
                     .matcher(new String(in.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1));
             return line.find() ? Optional.of(Long.valueOf(line.group(1))) : Optional.empty();
         } catch (IOException e) {

@@ -119,6 +119,7 @@ final class PageData {
             case DELETED_DATA_ERASED -> "Deleted data was erased early, because its disk needed the space.";
             case VOLUME_FILLS_DISK -> "Pods are stopped, because their volume was filling a disk.";
             case POD_STOPPED -> "Pods were stopped, because they used too much of a resource.";
+            case POD_NOISY -> "Pods put a heavy load on a node.";
             case PODS_AWAIT_QUORUM -> "Pods wait for the quorum.";
             default -> "The %s need attention (%s).".formatted(kind.check(), kind.id());
         };

@@ -23,6 +23,12 @@ class DoctorReportTest {
     }
 
     @Test
+    void aReportWithSkippedChecksDoesNotClaimThatNoneFailed() {
+        assertThat(report("", CheckResult.Status.PASSED, CheckResult.Status.SKIPPED).text())
+                .endsWith("1 passed, 1 could not run, 0 not applicable\n");
+    }
+
+    @Test
     void textHasNoControlCharactersOfOtherNodes() {
         assertThat(report("a\033[2J\nok", CheckResult.Status.SKIPPED).text()).contains("a?[2J?ok");
     }

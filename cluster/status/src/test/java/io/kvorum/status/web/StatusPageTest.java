@@ -232,7 +232,7 @@ class StatusPageTest {
 
         assertThat(status.at("/problemDetails/0/action").asString())
                 .isEqualTo(problems.getFirst().action());
-        boolean namesClaims = kind.id().matches("DeletedData(Kept|Erased)|VolumeFillsDisk|PodStopped");
+        boolean namesClaims = kind.id().matches("DeletedData(Kept|Erased)|VolumeFillsDisk|PodStopped|PodNoisy");
         assertThat(status.toString().contains("marker")).isEqualTo(kind.scope() != ProblemScope.TENANT && !namesClaims);
     }
 

@@ -20,18 +20,12 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stops the containers of a pod that endangers its node, and reports the recent stops and evictions. Thread-safe. */
+/** Stops the containers of a pod that endangers its node. Thread-safe. */
 public final class PodStops {
     private static final Logger LOG = LoggerFactory.getLogger(PodStops.class);
-    private static final long REPORTED_NANOS = Duration.ofHours(1).toNanos();
-    private static final int MAX_REPORTED = 3;
-
-    private record Stop(String text, long nanos) {}
 
     private final CriClient cri;
     private final EventRecorder events;
-    /** Newest first. Guarded by {@code this}. */
-    private final Deque<Stop> recent = new ArrayDeque<>();
 
     public PodStops(CriClient cri, EventRecorder events) {
         this.cri = cri;
@@ -70,25 +64,5 @@ public final class PodStops {
                     .addKeyValue("reason", failure.reason())
                     .log("failed to stop a container that endangers the node");
         }
-    }
-
-    /** Adds the pod to {@link #problems} for an hour. */
-    public synchronized void report(Pod pod, String resource) {
-        String text = "%s (%s)".formatted(ObjectKey.of(pod), resource);
-        recent.removeIf(stop -> stop.text().equals(text));
-        recent.addFirst(new Stop(text, System.nanoTime()));
-        if (recent.size() > MAX_REPORTED) {
-            recent.removeLast();
-        }
-    }
-
-    public synchronized List<NodeProblem> problems() {
-        recent.removeIf(stop -> System.nanoTime() - stop.nanos() > REPORTED_NANOS);
-        return recent.isEmpty()
-                ? List.of()
-                : List.of(new NodeProblem(
-                        ProblemKind.POD_STOPPED,
-                        "pods were stopped or evicted in the last hour, because they used too much of a resource: "
-                                + recent.stream().map(Stop::text).collect(Collectors.joining(", "))));
     }
 }
