@@ -8,7 +8,6 @@ import io.kvorum.cri.runtime.ContainerState;
 import io.kvorum.cri.runtime.ContainerStatus;
 import io.kvorum.kubelet.pod.runtime.LogFiles;
 import io.kvorum.kubelet.pod.runtime.PodLabels;
-import io.kvorum.model.task.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +49,7 @@ public final class LogRotation {
     /** False until the first pass, because a file may have been replaced while this process was not running. */
     private boolean knowsInodes;
 
-    private Deadline urgency = Deadline.in(Duration.ZERO);
+    private long urgentUntilNanos = System.nanoTime();
 
     /** @param onFlood receives the pod of a log that grows very fast */
     public LogRotation(CriClient cri, long maxBytes, int maxFiles, InstantSource clock, Consumer<ObjectKey> onFlood) {
@@ -83,7 +82,7 @@ public final class LogRotation {
 
     /** Returns true if a log has recently grown so fast that it needs frequent checks. */
     public boolean isUrgent() {
-        return !urgency.isOver();
+        return System.nanoTime() - urgentUntilNanos < 0;
     }
 
     private Optional<ContainerLog> logOf(Container container) {
@@ -98,7 +97,7 @@ public final class LogRotation {
         Instant now = clock.instant();
         long seconds = Math.max(1, Duration.between(known.begun(), now).abs().toSeconds());
         if (bytes / seconds >= FLOOD_BYTES_PER_SECOND) {
-            urgency = Deadline.in(URGENCY);
+            urgentUntilNanos = System.nanoTime() + URGENCY.toNanos();
             onFlood.accept(known.pod());
         }
         logs.put(id, new ContainerLog(known.path(), known.pod(), now));
