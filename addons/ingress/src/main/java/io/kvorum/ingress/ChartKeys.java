@@ -103,7 +103,9 @@ final class ChartKeys {
                         .distinct()
                         .toList();
                 boolean isOnlyChoice = siblings.size() == 1 && corrected.size() == path.size();
-                Optional<String> sibling = isOnlyChoice ? Optional.of(siblings.getFirst()) : NearestSpelling.of(segment, siblings.stream());
+                Optional<String> sibling = isOnlyChoice
+                        ? Optional.of(siblings.getFirst())
+                        : NearestSpelling.of(segment, siblings.stream());
                 if (sibling.isEmpty()) {
                     return Optional.empty();
                 }

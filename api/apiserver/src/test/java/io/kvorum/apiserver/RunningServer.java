@@ -159,7 +159,9 @@ final class RunningServer implements AutoCloseable {
                         clock,
                         new SecureRandom(),
                         List.of(HealthCheck.ofWrites(
-                                "etcd", () -> Optional.ofNullable(store.status().quorumLostAt()).map(_ -> "no quorum"))),
+                                "etcd",
+                                () -> Optional.ofNullable(store.status().quorumLostAt())
+                                        .map(_ -> "no quorum"))),
                         tasks));
         api.start();
         listener = listener(api, LeafProfile.server("server", List.of("127.0.0.1", "localhost")));

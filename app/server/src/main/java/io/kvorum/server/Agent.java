@@ -333,7 +333,8 @@ public final class Agent implements RunningNode {
     }
 
     private KubeletStartup.NodeSetup setup(NodeCredentials credentials, ClusterSettings settings) {
-        return new KubeletStartup.NodeSetup(false,
+        return new KubeletStartup.NodeSetup(
+                false,
                 config.dataDir(),
                 config.node(),
                 KubeletStartup.network(

@@ -203,7 +203,10 @@ final class Server implements AutoCloseable {
         logProgress("opened the datastore");
         directory.recordOpened(files, store);
         if (DoctorSettings.storesData(config)) {
-            var reserve = new DatastoreReserve(NodeFile.DISK_RESERVE.in(config.dataDir()), () -> !(store.store() instanceof EmbeddedStore etcd) || etcd.members().all().size() <= 1);
+            var reserve = new DatastoreReserve(
+                    NodeFile.DISK_RESERVE.in(config.dataDir()),
+                    () -> !(store.store() instanceof EmbeddedStore etcd)
+                            || etcd.members().all().size() <= 1);
             parts.started("disk reserve", reserve).start();
             monitor.watch(reserve::problems);
             diskShortage = reserve::shortage;

@@ -93,8 +93,12 @@ final class Housekeeping implements AutoCloseable {
                                 image,
                                 runtime.credentials().provided(image).stream().findFirst(),
                                 config.images().pullDeadline()));
-        LogRotation rotation =
-                new LogRotation(runtime.cri(), limits.containerLogBytes(), limits.containerLogFiles(), clock, pod -> noisy.add(pod, "log"));
+        LogRotation rotation = new LogRotation(
+                runtime.cri(),
+                limits.containerLogBytes(),
+                limits.containerLogFiles(),
+                clock,
+                pod -> noisy.add(pod, "log"));
         RuntimeImages images = new RuntimeImages(
                 runtime.cri(),
                 config.paths().containerdRoot(),

@@ -33,7 +33,8 @@ class ExpandingInputTest {
                 .haveNameNotMatching(allowedClasses)
                 .should()
                 .accessTargetWhere(DescribedPredicate.describe(
-                        "input is expanded", access -> access.getTarget().getFullName().matches(targets)))
+                        "input is expanded",
+                        access -> access.getTarget().getFullName().matches(targets)))
                 .check(DirectionsTest.Product.read());
     }
 }

@@ -23,7 +23,6 @@ import java.util.Locale;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
 import javax.net.ssl.SSLContext;
 
 /** Forwards a request to a backend and streams the response back. Thread-safe. */

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.zip.GZIPInputStream;
 
 /** Checks whether a kernel module is loaded, built in or loadable. Not thread-safe. */
 final class KernelModules {
@@ -43,7 +42,7 @@ final class KernelModules {
         }
         // Without the list of modules, no module can be loaded.
         try (InputStream file = Files.newInputStream(host.resolve("proc/config.gz"));
- InputStream configuration = Decompression.gzip(file, 16 << 20)) {
+                InputStream configuration = Decompression.gzip(file, 16 << 20)) {
             return Optional.of(new String(configuration.readAllBytes(), StandardCharsets.UTF_8)
                     .contains("\nCONFIG_" + option + "=y"));
         } catch (IOException missing) {

@@ -189,7 +189,8 @@ public final class KubeletStartup {
         ClusterNetwork network = config.network();
         var keys = new Keys(identity, servingKeys(config, certificates));
         return start(
-                new NodeSetup(true,
+                new NodeSetup(
+                        true,
                         config.dataDir(),
                         config.node(),
                         network(
@@ -269,7 +270,8 @@ public final class KubeletStartup {
         KubeletSettings arguments = kubeletSettings(node, paths);
         ReloadableKeyManager serving = KubeletServingCertificate.select(
                 arguments, node.name(), paths, setup.keys().serving());
-        var limits = KubeletConfig.Limits.of(arguments).reservingMemory(setup.isServer(), HostResources.LOCAL.memoryBytes());
+        var limits =
+                KubeletConfig.Limits.of(arguments).reservingMemory(setup.isServer(), HostResources.LOCAL.memoryBytes());
         EffectiveArguments.logKubelet(limits, setup.dataDir().resolve("agent"));
         return new KubeletConfig(
                 new KubeletConfig.Identity(

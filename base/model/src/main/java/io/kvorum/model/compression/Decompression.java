@@ -53,7 +53,8 @@ public final class Decompression {
             int count = plain.read(buffer, offset, length);
             readBytes += Math.max(0, count);
             if (readBytes > maxBytes) {
-                throw new ZipException("it expands to more than the %d bytes that are available for it".formatted(maxBytes));
+                throw new ZipException(
+                        "it expands to more than the %d bytes that are available for it".formatted(maxBytes));
             }
             return count;
         }

@@ -239,7 +239,8 @@ record Remedy(String action, String check, String command) {
                         "workloads",
                         "kubectl get events -A --field-selector type=Warning");
             case POD_NOISY ->
-                new Remedy("Correct the application, unless this load is intended.", "workloads", "kubectl top pods -A");
+                new Remedy(
+                        "Correct the application, unless this load is intended.", "workloads", "kubectl top pods -A");
             case DELETED_DATA_KEPT ->
                 new Remedy(
                         "To bring a volume back, run `k3s backup restore --claim NAMESPACE/NAME`; `k3s backup list --deleted` lists the data. Otherwise it is erased by itself.",

@@ -51,7 +51,8 @@ public record CgroupUsage(Path root, String path) {
     /** Returns the ID of a process in one of the cgroup's children. */
     public Optional<Long> anyProcess() {
         return Stream.of(root, root.resolve("pids"))
-                .flatMap(hierarchy -> Stream.ofNullable(hierarchy.resolve(path.substring(1)).toFile().listFiles(File::isDirectory)))
+                .flatMap(hierarchy -> Stream.ofNullable(
+                        hierarchy.resolve(path.substring(1)).toFile().listFiles(File::isDirectory)))
                 .flatMap(Stream::of)
                 .flatMap(child -> new ProcFile(child.toPath().resolve("cgroup.procs")).value().stream())
                 .findFirst();

@@ -24,7 +24,8 @@ class DoctorReportTest {
 
     @Test
     void aReportWithSkippedChecksDoesNotClaimThatNoneFailed() {
-        assertThat(report("", CheckResult.Status.PASSED, CheckResult.Status.SKIPPED).text())
+        assertThat(report("", CheckResult.Status.PASSED, CheckResult.Status.SKIPPED)
+                        .text())
                 .endsWith("1 passed, 1 could not run, 0 not applicable\n");
     }
 

@@ -98,7 +98,8 @@ public final class PodCgroups {
      */
     public void boundMemoryVolumes(Pod pod) {
         boolean hasVolume = pod.getSpec().getVolumes().stream()
-                .anyMatch(volume -> volume.getEmptyDir() != null && "Memory".equals(volume.getEmptyDir().getMedium()));
+                .anyMatch(volume -> volume.getEmptyDir() != null
+                        && "Memory".equals(volume.getEmptyDir().getMedium()));
         if (hasVolume && new PodResources(pod).total().memoryLimit() == 0) {
             long growth = Math.max(LEAST_GROWTH_BYTES, new HostInfo().memoryForPods() - KEPT_FREE_BYTES);
             cgroups.files().limitMemory(path(pod), usage(pod).unreclaimableBytes() + growth);

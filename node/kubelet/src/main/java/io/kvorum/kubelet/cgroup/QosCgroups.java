@@ -74,10 +74,7 @@ public final class QosCgroups implements AutoCloseable {
                 .sum();
         cgroups.apply(
                 QosClass.GUARANTEED.cgroup(),
-                CgroupValues.of(
-                                reserved.leftOf("cpu", node.cpuMilli()),
-                                0,
-memoryLimit(node))
+                CgroupValues.of(reserved.leftOf("cpu", node.cpuMilli()), 0, memoryLimit(node))
                         .withLimits(
                                 reserved.leftOf("pid", node.pids()),
                                 new HugePageLimits(node.hugePageKibibytes()).ofNode()));

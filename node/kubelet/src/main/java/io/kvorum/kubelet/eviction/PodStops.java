@@ -8,15 +8,9 @@ import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.ContainerState;
 import io.kvorum.kubelet.pod.runtime.PodLabels;
 import io.kvorum.kubelet.pod.state.PodPlan;
-import io.kvorum.model.health.NodeProblem;
-import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.task.Threads;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -5,7 +5,6 @@ import io.kvorum.cri.CriClient;
 import io.kvorum.cri.CriException;
 import io.kvorum.cri.runtime.Container;
 import io.kvorum.cri.runtime.ContainerState;
-import io.kvorum.cri.runtime.ContainerStatus;
 import io.kvorum.kubelet.pod.runtime.LogFiles;
 import io.kvorum.kubelet.pod.runtime.PodLabels;
 import java.io.IOException;
@@ -90,7 +89,8 @@ public final class LogRotation {
                 container.getLabelsOrDefault(PodLabels.POD_NAMESPACE, ""),
                 container.getLabelsOrDefault(PodLabels.POD_NAME, ""));
         return cri.containerStatus(container.getId())
-                .map(status -> new ContainerLog(status.getLogPath(), pod, Instant.EPOCH.plusNanos(container.getCreatedAt())));
+                .map(status ->
+                        new ContainerLog(status.getLogPath(), pod, Instant.EPOCH.plusNanos(container.getCreatedAt())));
     }
 
     private void noteRotation(String id, ContainerLog known, long bytes) {

@@ -37,9 +37,11 @@ class KubeletArgumentsTest {
     @Test
     void memoryIsReservedUnlessAnAmountIsSet() {
         assertThat(allocatableMebibytes(Map.of(), true, 2048)).isEqualTo(1600);
-        assertThat(allocatableMebibytes(Map.of("kube-reserved", "cpu=1"), false, 2048)).isEqualTo(1792);
+        assertThat(allocatableMebibytes(Map.of("kube-reserved", "cpu=1"), false, 2048))
+                .isEqualTo(1792);
         assertThat(allocatableMebibytes(Map.of(), false, 512)).isEqualTo(384);
-        assertThat(allocatableMebibytes(Map.of("system-reserved", "memory=0"), true, 2048)).isEqualTo(2048);
+        assertThat(allocatableMebibytes(Map.of("system-reserved", "memory=0"), true, 2048))
+                .isEqualTo(2048);
     }
 
     private static long allocatableMebibytes(Map<String, String> arguments, boolean isServer, long mebibytes) {

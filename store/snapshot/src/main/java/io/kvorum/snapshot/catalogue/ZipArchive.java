@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
-import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
 /** A compressed snapshot in K3s's format: a zip archive with one file. Stateless. */

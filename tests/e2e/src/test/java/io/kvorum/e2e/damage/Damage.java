@@ -45,7 +45,8 @@ enum Damage {
 
     /** Zeroes the page in the middle of the used bytes, or about a third of a small file. */
     private static byte[] zeroMiddle(byte[] content) {
-        int[] used = IntStream.range(0, content.length).filter(i -> content[i] != 0).toArray();
+        int[] used =
+                IntStream.range(0, content.length).filter(i -> content[i] != 0).toArray();
         int middle = used.length == 0 ? 0 : used[used.length / 2];
         int length = Math.clamp(content.length / 3, 1, PAGE_BYTES);
         int start = middle / length * length;

@@ -58,7 +58,8 @@ record HostFiles(Path root) {
             Path top = path(directory);
             try (Stream<Path> files =
                     Files.find(top, Integer.MAX_VALUE, (_, type) -> type.isRegularFile() || type.isSymbolicLink())) {
-                for (Path file : files.filter(each -> !each.endsWith("db/reserve")).toList()) {
+                for (Path file :
+                        files.filter(each -> !each.endsWith("db/reserve")).toList()) {
                     checksums.put(directory + "/" + top.relativize(file), checksum(file));
                 }
             }

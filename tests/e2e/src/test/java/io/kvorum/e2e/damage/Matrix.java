@@ -169,7 +169,8 @@ final class Matrix {
                 site.files().replaceWith(baseline, file);
             }
             // An unnoticed bit flip in a file that the member has written to since cannot be undone.
-            needsReset |= (each.damage() == Damage.FLIP || each.damage() == Damage.MIDDLE) && file.endsWith("/data.mdb");
+            needsReset |=
+                    (each.damage() == Damage.FLIP || each.damage() == Damage.MIDDLE) && file.endsWith("/data.mdb");
         }
         baseline.replaceWith(site.files(), HostFiles.SERVER);
     }

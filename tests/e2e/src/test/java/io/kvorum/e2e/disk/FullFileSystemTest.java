@@ -150,13 +150,18 @@ class FullFileSystemTest {
 
     private void deleteOnTheReserve(LoopDisk disk) {
         for (int i = 0; i < 3; i++) {
-            kubectl("create", "configmap", "old-" + i, "--from-literal=value=" + VALUE).expectSuccess();
+            kubectl("create", "configmap", "old-" + i, "--from-literal=value=" + VALUE)
+                    .expectSuccess();
         }
         await("the reserve", () -> lab.exec("h1", LIMIT, "test", "-s", RESERVE).exitCode() == 0);
         disk.fill();
 
         await("a rejected write", () -> !write() && lastError.contains("only deletions"));
-        await("the deletions", () -> kubectl("delete", "configmap", "--ignore-not-found", "old-0", "old-1", "old-2").exitCode() == 0);
+        await(
+                "the deletions",
+                () -> kubectl("delete", "configmap", "--ignore-not-found", "old-0", "old-1", "old-2")
+                                .exitCode()
+                        == 0);
 
         Shell.Outcome status = lab.exec("h1", LIMIT, Distribution.command("k3s", "status"));
         assertThat(status.out()).contains("unavailable", "only deletions");

@@ -210,7 +210,9 @@ class RuntimeRepairTest {
         Await.until(
                 "a controller's write",
                 LIMIT,
-                () -> server.tryKubectl("get", "-n", namespace, "serviceaccount/default").exitCode() == 0);
+                () -> server.tryKubectl("get", "-n", namespace, "serviceaccount/default")
+                                .exitCode()
+                        == 0);
     }
 
     private static void stop() {

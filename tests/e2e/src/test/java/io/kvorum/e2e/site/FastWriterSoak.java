@@ -39,7 +39,9 @@ class FastWriterSoak {
         long start = System.nanoTime();
 
         for (int minute = 1; minute <= MINUTES; minute++) {
-            assertThat(site.run(MINUTE)).as("the responses of minute %d", minute).isEqualTo(WRITES_PER_MINUTE + " 200");
+            assertThat(site.run(MINUTE))
+                    .as("the responses of minute %d", minute)
+                    .isEqualTo(WRITES_PER_MINUTE + " 200");
             System.out.printf(
                     "%d writes in %d s; etcd has %s MiB%n",
                     minute * WRITES_PER_MINUTE,

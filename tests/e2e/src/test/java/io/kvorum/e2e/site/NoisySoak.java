@@ -26,7 +26,8 @@ class NoisySoak {
     /** A node rejects pods for five minutes after pressure, so the next case can start that much later. */
     private static final Duration LIMIT = Duration.ofMinutes(8);
 
-    private static final String RUNNING = "-o=jsonpath={..containerStatuses[?(@.restartCount==0)].state.running.startedAt}";
+    private static final String RUNNING =
+            "-o=jsonpath={..containerStatuses[?(@.restartCount==0)].state.running.startedAt}";
 
     @RegisterExtension
     private static final Lab lab = new Lab("noise", "10.182.4", 3).withLoopDisks();
@@ -77,7 +78,10 @@ class NoisySoak {
             } finally {
                 isOver.set(true);
             }
-            check(noise, "the status names the pod in time", naming.filter(time -> time.compareTo(NAMING_LIMIT) <= 0).isPresent());
+            check(
+                    noise,
+                    "the status names the pod in time",
+                    naming.filter(time -> time.compareTo(NAMING_LIMIT) <= 0).isPresent());
             check(noise, "each write is accepted in time", slowest.join().compareTo(WRITE_LIMIT) <= 0);
             check(noise, "the neighbours stay", site.pods().equals(neighbours));
             for (Target target : Target.values()) {
@@ -98,8 +102,14 @@ class NoisySoak {
 
     /** Counts from the end of the pod's first container, or from its start if the node lets it run. */
     private Optional<Duration> awaitNaming(Noise noise, String observer) {
-        BooleanSupplier isNamed = () -> site.cluster().command(observer, "k3s", "status").out().contains("default/" + noise.workload() + (noise.isOfClaim() ? " was" : "-"));
-        BooleanSupplier runs = () -> !site.cluster().tryKubectl(observer, "get", "pods", "-l=app=" + noise.workload(), RUNNING).out().isBlank();
+        BooleanSupplier isNamed = () -> site.cluster()
+                .command(observer, "k3s", "status")
+                .out()
+                .contains("default/" + noise.workload() + (noise.isOfClaim() ? " was" : "-"));
+        BooleanSupplier runs = () -> !site.cluster()
+                .tryKubectl(observer, "get", "pods", "-l=app=" + noise.workload(), RUNNING)
+                .out()
+                .isBlank();
         comesTrue(() -> runs.getAsBoolean() || isNamed.getAsBoolean());
         if (noise.isStopped) {
             comesTrue(() -> !runs.getAsBoolean() || isNamed.getAsBoolean());
@@ -109,7 +119,8 @@ class NoisySoak {
     }
 
     private boolean isHealthy(Noise noise, String observer) {
-        return site.retry("get", "pods", "-l=app=" + noise.workload(), "-o=name").isBlank()
+        return site.retry("get", "pods", "-l=app=" + noise.workload(), "-o=name")
+                        .isBlank()
                 && site.cluster().command(observer, "k3s", "status").exitCode() == 0;
     }
 
