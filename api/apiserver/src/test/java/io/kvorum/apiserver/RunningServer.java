@@ -66,7 +66,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -159,9 +158,7 @@ final class RunningServer implements AutoCloseable {
                         clock,
                         new SecureRandom(),
                         List.of(HealthCheck.ofWrites(
-                                "etcd",
-                                () -> Optional.ofNullable(store.status().quorumLostAt())
-                                        .map(_ -> "no quorum"))),
+                                "etcd", "no quorum", () -> store.status().quorumLostAt() == null)),
                         tasks));
         api.start();
         listener = listener(api, LeafProfile.server("server", List.of("127.0.0.1", "localhost")));

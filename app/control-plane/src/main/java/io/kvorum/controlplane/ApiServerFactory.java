@@ -29,7 +29,6 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -147,17 +146,15 @@ public final class ApiServerFactory {
                         metrics,
                         clock,
                         random,
-                        List.of(HealthCheck.ofWrites("etcd", () -> writeFailure(store))),
+                        List.of(
+                                HealthCheck.ofWrites(
+                                        "etcd",
+                                        "the store has " + store.outageReason(),
+                                        () -> store.status().quorumLostAt() == null),
+                                HealthCheck.ofDisk(() -> store.trouble().isEmpty())),
                         tasks));
         server.start();
         return server;
-    }
-
-    /** The text is public, so it omits the paths in the store's own message. */
-    private static Optional<String> writeFailure(Store store) {
-        return store.status().quorumLostAt() == null
-                ? store.trouble().map(_ -> "the store cannot write to its disk")
-                : Optional.of("the store has " + store.outageReason());
     }
 
     private Supplier<SSLContext> kubeletTls() {

@@ -24,7 +24,6 @@ import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.network.standby.Standby;
-import io.kvorum.nodestate.NodeFile;
 import io.kvorum.nodestate.replaced.ReplacedDataUpkeep;
 import io.kvorum.pki.ReloadableKeyManager;
 import io.kvorum.pki.ServerCertificates;
@@ -34,7 +33,6 @@ import io.kvorum.server.failover.ForecastStartup;
 import io.kvorum.server.failover.OutageReporter;
 import io.kvorum.server.health.BootCheck;
 import io.kvorum.server.health.CrashCheck;
-import io.kvorum.server.health.DoctorSettings;
 import io.kvorum.server.health.HealthComponents;
 import io.kvorum.server.health.NodeChecks;
 import io.kvorum.server.health.ServerContext;
@@ -68,7 +66,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,8 +92,8 @@ final class Server implements AutoCloseable {
     private final HostConfirmation confirmation;
     private final NodeMonitor monitor;
     private final BootCheck boot;
+    private final DatastoreReserve reserve;
     private volatile @Nullable VirtualIps virtualIps;
-    private Supplier<Optional<String>> diskShortage = Optional::empty;
 
     /**
      * Locks and checks the data directory, and selects the datastore. If it throws, nothing is left open.
@@ -129,6 +126,8 @@ final class Server implements AutoCloseable {
             var host = new HostRecord(config.dataDir(), config.node().address());
             confirmation = new HostConfirmation(
                     host, config.node().name(), directory.hasRemoteDatastore(), parts, context.restart());
+            reserve = parts.started("disk reserve", DatastoreReserve.start(config));
+            monitor.watch(reserve::problems);
             store = createStore(attempt, host);
             waits = new StartupWaits(store, attempt.stopCheck());
         } catch (RuntimeException e) {
@@ -202,15 +201,7 @@ final class Server implements AutoCloseable {
         ClusterMembership membership = store.open(files);
         logProgress("opened the datastore");
         directory.recordOpened(files, store);
-        if (DoctorSettings.storesData(config)) {
-            var reserve = new DatastoreReserve(
-                    NodeFile.DISK_RESERVE.in(config.dataDir()),
-                    () -> !(store.store() instanceof EmbeddedStore etcd)
-                            || etcd.members().all().size() <= 1);
-            parts.started("disk reserve", reserve).start();
-            monitor.watch(reserve::problems);
-            diskShortage = reserve::shortage;
-        }
+        reserve.keepFor(store.store());
         return membership;
     }
 
@@ -225,7 +216,7 @@ final class Server implements AutoCloseable {
         @Nullable NodeTunnels tunnels = config.cluster().isTunnelled() ? new NodeTunnels(new SecureRandom()) : null;
         ApiServer api = plane.startApi(
                 store.store(), membership, tunnels == null ? KubeletTunnels.none() : tunnels::listener, secrets.seal());
-        api.rejectGrowthWhile(diskShortage);
+        api.rejectGrowthWhile(reserve::shortage);
         EventRecorder events = startEvents(certificates, api);
         var cluster = new ClusterApi(api, certificates.supervisor());
         ServerComponent snapshots = started(store.snapshots(token::password, cluster, plane.metrics()));

@@ -21,7 +21,7 @@ public interface DatastoreProbe {
     /** Returns the datastore's kind, size and quota, and its alarms. May block while the datastore is unreachable. */
     Usage usage();
 
-    /** Returns the reason why a consistent read failed; empty if it succeeded. May block while the datastore is unreachable. */
+    /** Returns the reason why a consistent read or a SQL write failed, if any. May block while the datastore is unreachable. */
     Optional<String> outage();
 
     /** The name of the datastore, such as {@code SQLite}. */

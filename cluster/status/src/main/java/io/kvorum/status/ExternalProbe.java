@@ -88,7 +88,7 @@ public final class ExternalProbe implements DatastoreProbe {
     public Optional<String> outage() {
         try {
             source.store().readBarrier(READ_LIMIT);
-            return Optional.empty();
+            return source.store().trouble();
         } catch (StoreException e) {
             return Optional.of(source.store().outageReason());
         }

@@ -29,6 +29,8 @@ final class Database implements AutoCloseable {
     /** The time of the first request since the last response. */
     private volatile @Nullable Instant unansweredSince;
 
+    private volatile @Nullable String shortage;
+
     Database(Dialect dialect, SqlSettings settings, InstantSource clock) {
         this.dialect = dialect;
         this.readers = new ReaderPool(dialect, settings.readers(), settings.requestDeadline());
@@ -52,12 +54,26 @@ final class Database implements AutoCloseable {
         readers.renew();
     }
 
+    /** The error of the last write, if it failed for lack of space. */
+    Optional<String> shortage() {
+        return Optional.ofNullable(shortage);
+    }
+
+    void written() {
+        shortage = null;
+    }
+
+    private StoreException full(String message) {
+        shortage = message;
+        return new StoreException.DiskFull(message);
+    }
+
     /** The exception for a request that had no effect. */
     StoreException rejection(SQLException e) {
         unansweredSince = null;
         String reason = String.valueOf(e.getMessage());
         return switch (dialect.failure(e)) {
-            case FULL -> new StoreException.DiskFull(reason + "; free some space, and writes resume automatically");
+            case FULL -> full(reason + "; free some space, and writes resume automatically");
             case LOCKED -> new StoreException.Occupied("the database is locked by another process: " + reason);
             case AWAY -> away(reason);
             case DAMAGED -> damaged(reason);

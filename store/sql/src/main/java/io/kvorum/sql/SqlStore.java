@@ -320,6 +320,11 @@ public final class SqlStore implements Store {
     }
 
     @Override
+    public Optional<String> trouble() {
+        return database.shortage();
+    }
+
+    @Override
     public String outageReason() {
         return "no connection to the database";
     }

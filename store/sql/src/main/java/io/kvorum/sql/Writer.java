@@ -266,6 +266,9 @@ final class Writer implements AutoCloseable {
             compacted = turn.compacted();
             // the data that the transaction read may come from a commit that was not synced
             boolean mustSync = now.takeWritten() || mustLook;
+            if (!turn.rows().isEmpty()) {
+                database.written();
+            }
             commits.add(new Commits.Commit(turn, mustSync, group), !dialect.isShared() && !queue.isEmpty());
         }
     }

@@ -20,7 +20,9 @@ public record HealthCheck(String name, Need need, Supplier<Optional<String>> fai
         /** If the check fails, neither reads nor writes are served. */
         EVERYTHING,
         /** If the check fails, writes fail, but reads are served. */
-        WRITES
+        WRITES,
+        /** Like {@link #WRITES}, but only readiness depends on it, because the cluster may still have its quorum. */
+        OWN_DISK
     }
 
     public static HealthCheck of(String name, String otherwise, Supplier<Boolean> isWell) {
@@ -28,8 +30,14 @@ public record HealthCheck(String name, Need need, Supplier<Optional<String>> fai
     }
 
     /** A check that {@code mode=read} skips. */
-    public static HealthCheck ofWrites(String name, Supplier<Optional<String>> failure) {
-        return new HealthCheck(name, Need.WRITES, failure, true);
+    public static HealthCheck ofWrites(String name, String otherwise, Supplier<Boolean> isWell) {
+        return new HealthCheck(name, Need.WRITES, failure(otherwise, isWell), true);
+    }
+
+    /** Omits the datastore's own message, which has paths. */
+    public static HealthCheck ofDisk(Supplier<Boolean> isWell) {
+        return new HealthCheck(
+                "datastore-disk", Need.OWN_DISK, failure("the store cannot write to its disk", isWell), true);
     }
 
     /** A check that fails while a background task has failed or hangs. */

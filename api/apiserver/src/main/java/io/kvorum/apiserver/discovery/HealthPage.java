@@ -62,7 +62,7 @@ final class HealthPage {
                 text.append("[+]").append(check.name()).append(" excluded: ok\n");
                 continue;
             }
-            if (onlyReads && check.need() == HealthCheck.Need.WRITES) {
+            if (onlyReads && check.need() != HealthCheck.Need.EVERYTHING) {
                 text.append("[+]").append(check.name()).append(" not needed for reads: ok\n");
                 continue;
             }

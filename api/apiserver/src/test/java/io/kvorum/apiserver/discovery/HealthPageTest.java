@@ -10,12 +10,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class HealthPageTest {
     private final HealthCheck ping = HealthCheck.of("ping", "", () -> true);
-    private final HealthCheck etcd = HealthCheck.ofWrites("etcd", () -> Optional.of("the store has no quorum"));
+    private final HealthCheck etcd = HealthCheck.ofWrites("etcd", "the store has no quorum", () -> false);
     private final HealthPage page = new HealthPage("readyz", List.of(ping, etcd), List.of(ping, etcd));
     private final HealthPage alive = new HealthPage("livez", List.of(ping), List.of(ping, etcd));
 

@@ -93,7 +93,7 @@ public final class DoctorSettings {
                         : null);
     }
 
-    public static boolean storesData(ServerConfig config) {
+    static boolean storesData(ServerConfig config) {
         String endpoint = config.datastore().endpoint();
         return (endpoint.isEmpty() || endpoint.startsWith("sqlite"))
                 && !config.roles().usesRemoteEtcd();

@@ -1,11 +1,15 @@
 package io.kvorum.server.store;
 
+import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.linux.DiskSpace;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.process.Command;
 import io.kvorum.process.CommandFailed;
+import io.kvorum.server.config.ServerConfig;
+import io.kvorum.store.Store;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
@@ -15,7 +19,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +40,7 @@ public final class DatastoreReserve implements AutoCloseable {
     private static final int FREE_PERCENT_AFTER_REFILL = 6;
 
     private final Path file;
-    private final BooleanSupplier isOnlyMember;
+    private final Path etcd;
     private final BackgroundTask task = BackgroundTask.named("disk-reserve")
             .every(INTERVAL)
             .expecting(IOException.class)
@@ -52,15 +55,25 @@ public final class DatastoreReserve implements AutoCloseable {
     private long releaseNanos = System.nanoTime();
     private long refillNanos = System.nanoTime();
     private volatile boolean isScarce;
+    /** Null until the store is open. Before, the reserve is only released. */
+    private volatile @Nullable Store store;
 
-    /** @param isOnlyMember false if other members can commit without this disk */
-    public DatastoreReserve(Path file, BooleanSupplier isOnlyMember) {
-        this.file = file;
-        this.isOnlyMember = isOnlyMember;
+    private DatastoreReserve(Path dataDir) {
+        this.file = NodeFile.DISK_RESERVE.in(dataDir);
+        this.etcd = NodeFile.ETCD.in(dataDir);
     }
 
-    public void start() {
-        task.start();
+    /** Returns a reserve that does nothing if the datastore is not in the data directory. */
+    public static DatastoreReserve start(ServerConfig config) {
+        var reserve = new DatastoreReserve(config.dataDir());
+        if (config.datastore().endpoint().isEmpty() && !config.roles().usesRemoteEtcd()) {
+            reserve.task.start();
+        }
+        return reserve;
+    }
+
+    public void keepFor(Store opened) {
+        store = opened;
     }
 
     /** Returns the reason to reject the writes that add data, which would use up the reserve. */
@@ -78,6 +91,9 @@ public final class DatastoreReserve implements AutoCloseable {
     }
 
     private void step() throws IOException {
+        if (!isOnDatastoreDisk()) {
+            return;
+        }
         FileStore disk = knownDisk == null ? Files.getFileStore(file.getParent()) : knownDisk;
         knownDisk = disk;
         long total = disk.getTotalSpace();
@@ -85,18 +101,31 @@ public final class DatastoreReserve implements AutoCloseable {
         long free = DiskSpace.freeBytes(disk);
         long held = file.toFile().length();
         long now = System.nanoTime();
-        isScarce = free < size / 2 && held + free >= USEFUL_BYTES && isOnlyMember.getAsBoolean();
+        isScarce = free < size / 2 && held + free >= USEFUL_BYTES && isOnlyMember();
         if (free < size / 8 && held > 0 && now - releaseNanos >= 0) {
             release(Math.max(0, held - size / 4));
             releaseNanos = now + RELEASE_INTERVAL.toNanos();
             refillNanos = now + REFILL_INTERVAL.toNanos();
-        } else if ((!isComplete || held < size)
+        } else if (store != null
+                && (!isComplete || held < size)
                 && now - refillNanos >= 0
                 && free > 2 * size
                 && disk.getUsableSpace() - size > total / 100 * FREE_PERCENT_AFTER_REFILL) {
             refillNanos = now + REFILL_INTERVAL.toNanos();
             refill(size);
         }
+    }
+
+    private boolean isOnDatastoreDisk() throws IOException {
+        return Files.exists(file.getParent())
+                && (Files.notExists(etcd)
+                        || Files.getAttribute(etcd, "unix:dev")
+                                .equals(Files.getAttribute(file.getParent(), "unix:dev")));
+    }
+
+    /** Other members can commit without this disk. */
+    private boolean isOnlyMember() {
+        return store instanceof EmbeddedStore member ? member.members().all().size() <= 1 : store != null;
     }
 
     private void release(long keptBytes) throws IOException {

@@ -19,7 +19,12 @@ public record CgroupUsage(Path root, String path) {
 
     /** Omits all caches, as the kernel's MemAvailable does. */
     public long unreclaimableBytes() {
-        return Math.max(0, workingSetBytes() - statistic("active_file") - statistic("slab_reclaimable"));
+        return Math.max(0, workingSetBytes() - statistic("active_file") - kernelCacheBytes());
+    }
+
+    /** cgroup v1 shows only the sum of the kernel's memory. It is large only with many cached files. */
+    private long kernelCacheBytes() {
+        return v1("memory", "memory.kmem.usage_in_bytes").value().orElseGet(() -> statistic("slab_reclaimable"));
     }
 
     /** Empty if the cgroup has no limit. */

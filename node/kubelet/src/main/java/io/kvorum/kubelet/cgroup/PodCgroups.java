@@ -100,9 +100,16 @@ public final class PodCgroups {
         boolean hasVolume = pod.getSpec().getVolumes().stream()
                 .anyMatch(volume -> volume.getEmptyDir() != null
                         && "Memory".equals(volume.getEmptyDir().getMedium()));
-        if (hasVolume && new PodResources(pod).total().memoryLimit() == 0) {
+        if (!hasVolume) {
+            return;
+        }
+        ResourceAmounts amounts = new PodResources(pod).total();
+        if (amounts.memoryLimit() == 0) {
             long growth = Math.max(LEAST_GROWTH_BYTES, new HostInfo().memoryForPods() - KEPT_FREE_BYTES);
-            cgroups.files().limitMemory(path(pod), usage(pod).unreclaimableBytes() + growth);
+            cgroups.files()
+                    .limitMemory(
+                            path(pod),
+                            Math.max(amounts.memoryRequest(), usage(pod).unreclaimableBytes() + growth));
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 public record ReservedResources(SortedMap<String, BigDecimal> amounts) {
     public static final ReservedResources NOTHING = new ReservedResources(Collections.emptySortedMap());
     private static final String CPU = "cpu";
+    private static final String MEMORY = "memory";
 
     public ReservedResources {
         amounts = Collections.unmodifiableSortedMap(new TreeMap<>(amounts));
@@ -41,7 +42,7 @@ public record ReservedResources(SortedMap<String, BigDecimal> amounts) {
     /** Reserves this much memory, unless an amount is set. */
     ReservedResources orMemory(long bytes) {
         SortedMap<String, BigDecimal> complete = new TreeMap<>(amounts);
-        complete.putIfAbsent("memory", BigDecimal.valueOf(bytes));
+        complete.putIfAbsent(MEMORY, BigDecimal.valueOf(bytes));
         return new ReservedResources(complete);
     }
 
@@ -59,6 +60,9 @@ public record ReservedResources(SortedMap<String, BigDecimal> amounts) {
             return capacity;
         }
         BigDecimal left = capacity.getNumericalAmount().subtract(reserved).max(BigDecimal.ZERO);
+        if (resource.equals(MEMORY) && left.signum() > 0 && left.longValue() % 1024 == 0) {
+            return new Quantity((left.longValue() >> 10) + "Ki");
+        }
         return resource.equals(CPU) ? new Quantity(whole(left.movePointRight(3)) + "m") : new Quantity(whole(left));
     }
 

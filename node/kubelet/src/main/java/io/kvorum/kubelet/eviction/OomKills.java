@@ -11,14 +11,19 @@ import java.util.stream.Stream;
 public final class OomKills {
     private OomKills() {}
 
-    /** Returns true if the pod has no memory limit, and the kernel has killed one of its containers since that time. */
+    /** Returns true if the kernel has killed a container without a memory limit since that time. */
     public static boolean hasExhaustedNode(Pod pod, Instant since) {
         return pod.getStatus() != null
                 && Stream.concat(
                                 pod.getStatus().getInitContainerStatuses().stream(),
                                 pod.getStatus().getContainerStatuses().stream())
-                        .anyMatch(status -> wasKilled(status, since))
-                && new PodResources(pod).total().memoryLimit() == 0;
+                        .anyMatch(status -> wasKilled(status, since) && isUnlimited(pod, status.getName()));
+    }
+
+    private static boolean isUnlimited(Pod pod, String name) {
+        return Stream.concat(pod.getSpec().getInitContainers().stream(), pod.getSpec().getContainers().stream())
+                .anyMatch(container -> container.getName().equals(name)
+                        && new PodResources(pod).of(container).memoryLimit() == 0);
     }
 
     private static boolean wasKilled(ContainerStatus status, Instant since) {

@@ -136,6 +136,7 @@ class FullFileSystemTest {
         LoopDisk disk = startOn(type, flags);
         deleteOnTheReserve(disk);
         fillUntilWritesFail(disk);
+        awaitUnavailability();
         stop("TERM");
         restartWhileFull(disk);
         assertThat(lab.exec("h1", LIMIT, "sh", "-c", "cat /proc/$(cat /run/lab/kvorum.pid)/maps")
@@ -205,6 +206,18 @@ class FullFileSystemTest {
             return false;
         });
         awaitAcknowledgedWrites();
+    }
+
+    private void awaitUnavailability() {
+        await(
+                "a server that is not ready",
+                () -> !write() && kubectl("get", "--raw=/readyz").exitCode() != 0);
+        await(
+                "the status",
+                () -> !write()
+                        && lab.exec("h1", LIMIT, Distribution.command("k3s", "status"))
+                                .out()
+                                .contains("unavailable"));
     }
 
     private void restartWhileFull(LoopDisk disk) {
