@@ -2,11 +2,14 @@ package io.kvorum.model.health;
 
 import io.kvorum.model.EnvironmentFailed;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.nodestate.replaced.DiskAmount;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -30,6 +33,7 @@ public final class NodeMonitor implements AutoCloseable {
             .every(TICK)
             .onPlatformThread()
             .build(this::runDue);
+    private volatile Function<Path, DiskAmount> erasable = _ -> DiskAmount.NONE;
 
     /** A measurement that may block. */
     public interface Check {
@@ -68,6 +72,16 @@ public final class NodeMonitor implements AutoCloseable {
         var measurement = new Measurement(schedule, check, nanoTime.getAsLong());
         measurements.add(measurement);
         watch(() -> measurement.confirmed);
+    }
+
+    /** Sets the source of {@link #erasable}. */
+    public void countAsFree(Function<Path, DiskAmount> source) {
+        erasable = source;
+    }
+
+    /** Returns the data on a directory's file system that the node erases by itself when it needs the space. */
+    public DiskAmount erasable(Path directory) {
+        return erasable.apply(directory);
     }
 
     public void start() {

@@ -39,4 +39,9 @@ public record FileSystemUsage(long freeBytes, long totalBytes, long freeInodes, 
                     hasInodes ? words[INODES] : 0));
         }
     }
+
+    /** Returns the usage after this much has been erased. */
+    public FileSystemUsage without(DiskAmount erased) {
+        return new FileSystemUsage(freeBytes + erased.bytes(), totalBytes, freeInodes + erased.inodes(), totalInodes);
+    }
 }

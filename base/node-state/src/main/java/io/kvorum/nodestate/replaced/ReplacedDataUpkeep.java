@@ -59,6 +59,7 @@ public final class ReplacedDataUpkeep implements AutoCloseable {
     }
 
     public void addTo(NodeMonitor monitor) {
+        monitor.countAsFree(this::erasable);
         monitor.measure(NodeMonitor.Schedule.every(Duration.ofSeconds(10)), () -> {
             wake();
             return problems();
