@@ -20,9 +20,9 @@ class ExpandingInputTest {
     }
 
     @Test
-    void onlyYamlReaderParsesYaml() {
+    void onlyTheCodecParsesYaml() {
         forbid(
-                ".*\\.codec\\.(YamlReader|BoundedYamlParser)(\\$.*)?",
+                ".*\\.codec\\.(YamlReader|YamlDocuments|BoundedYamlParser)(\\$.*)?",
                 "org\\.snakeyaml\\.engine\\.v2\\.(api\\.Load|api\\.lowlevel|composer|parser|scanner).*"
                         + "|org\\.yaml\\..*|.*\\.dataformat\\.yaml\\..*");
     }

@@ -135,7 +135,7 @@ public final class DatastoreReserve implements AutoCloseable {
         }
         LOG.atWarn()
                 .addKeyValue("file", file)
-                .addKeyValue("bytes-left", keptBytes)
+                .addKeyValue("bytes", keptBytes)
                 .log("the datastore's disk is full; released a part of its reserve");
     }
 

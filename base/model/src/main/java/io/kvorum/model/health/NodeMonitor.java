@@ -1,8 +1,8 @@
 package io.kvorum.model.health;
 
 import io.kvorum.model.EnvironmentFailed;
+import io.kvorum.model.linux.DiskAmount;
 import io.kvorum.model.task.BackgroundTask;
-import io.kvorum.nodestate.replaced.DiskAmount;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

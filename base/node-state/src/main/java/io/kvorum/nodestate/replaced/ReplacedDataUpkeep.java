@@ -3,6 +3,7 @@ package io.kvorum.nodestate.replaced;
 import io.kvorum.model.health.NodeMonitor;
 import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
+import io.kvorum.model.linux.DiskAmount;
 import io.kvorum.model.linux.FileSystemUsage;
 import io.kvorum.model.task.BackgroundTask;
 import java.io.IOException;

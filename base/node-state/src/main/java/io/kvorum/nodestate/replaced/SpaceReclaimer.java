@@ -1,5 +1,6 @@
 package io.kvorum.nodestate.replaced;
 
+import io.kvorum.model.linux.DiskAmount;
 import io.kvorum.model.linux.FileSystemUsage;
 import java.io.IOException;
 import java.time.Duration;

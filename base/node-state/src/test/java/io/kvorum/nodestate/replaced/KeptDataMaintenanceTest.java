@@ -2,6 +2,7 @@ package io.kvorum.nodestate.replaced;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.model.linux.DiskAmount;
 import io.kvorum.model.linux.FileSystemUsage;
 import io.kvorum.nodestate.NodeFile;
 import java.io.IOException;

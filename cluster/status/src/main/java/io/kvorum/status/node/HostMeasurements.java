@@ -41,7 +41,12 @@ public final class HostMeasurements {
     }
 
     public static void addTo(NodeMonitor monitor, Path dataDir) {
-        monitor.measure(Schedule.every(INTERVAL), () -> disks(directories(dataDir), directory -> FileSystemUsage.of(directory).map(disk -> disk.without(monitor.erasable(directory)))));
+        monitor.measure(
+                Schedule.every(INTERVAL),
+                () -> disks(
+                        directories(dataDir),
+                        directory ->
+                                FileSystemUsage.of(directory).map(disk -> disk.without(monitor.erasable(directory)))));
         monitor.measure(Schedule.every(INTERVAL).confirmedFor(Duration.ofMinutes(2)), HostMeasurements::memory);
     }
 

@@ -1,7 +1,7 @@
 package io.kvorum.kubelet.config;
 
+import io.kvorum.model.linux.DiskAmount;
 import io.kvorum.model.linux.FileSystemUsage;
-import io.kvorum.nodestate.replaced.DiskAmount;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

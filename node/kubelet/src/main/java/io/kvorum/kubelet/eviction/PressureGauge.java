@@ -5,7 +5,7 @@ import io.kvorum.kubelet.config.EvictionSignal;
 import io.kvorum.kubelet.config.NodePaths;
 import io.kvorum.kubelet.eviction.Pressure.Level;
 import io.kvorum.kubelet.linux.HostInfo;
-import io.kvorum.nodestate.replaced.DiskAmount;
+import io.kvorum.model.linux.DiskAmount;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,4 @@
-package io.kvorum.nodestate.replaced;
-
-import io.kvorum.model.linux.FileSystemUsage;
+package io.kvorum.model.linux;
 
 /** An amount of disk space and inodes. */
 public record DiskAmount(long bytes, long inodes) {
