@@ -144,7 +144,7 @@ final class Housekeeping implements AutoCloseable {
                 pod,
                 Duration.ZERO,
                 "TooManyProcesses",
-                "the pod has %d processes and threads, half of what all pods of the node may have"
+                "the pod has %d processes and threads, and can start no more"
                         .formatted(cgroups.usage(pod).tasks()));
     }
 

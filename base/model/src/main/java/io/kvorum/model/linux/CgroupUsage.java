@@ -55,12 +55,29 @@ public record CgroupUsage(Path root, String path) {
 
     /** Returns the ID of a process in one of the cgroup's children. */
     public Optional<Long> anyProcess() {
+        return children()
+                .flatMap(child -> new ProcFile(child.resolve("cgroup.procs")).value().stream())
+                .findFirst();
+    }
+
+    /** Returns true if one of the cgroup's children has used up its own limit of tasks, such as systemd's {@code DefaultTasksMax}. */
+    public boolean hasChildWithoutFreeTasks() {
+        return children()
+                .anyMatch(child -> new ProcFile(child.resolve("pids.max"))
+                        .value()
+                        .filter(limit -> new ProcFile(child.resolve("pids.current"))
+                                        .value()
+                                        .orElse(0L)
+                                >= limit - limit / 100)
+                        .isPresent());
+    }
+
+    private Stream<Path> children() {
         return Stream.of(root, root.resolve("pids"))
                 .flatMap(hierarchy -> Stream.ofNullable(
                         hierarchy.resolve(path.substring(1)).toFile().listFiles(File::isDirectory)))
                 .flatMap(Stream::of)
-                .flatMap(child -> new ProcFile(child.toPath().resolve("cgroup.procs")).value().stream())
-                .findFirst();
+                .map(File::toPath);
     }
 
     public Optional<Long> memoryLimit() {

@@ -61,10 +61,14 @@ public final class PodCgroups {
         return cgroups.files().usage(path(pod));
     }
 
-    /** Returns true if the pod has used up the automatic limit. With a limit that the administrator has set, a pod is left to cope. */
+    /** Returns true if the pod has used up the automatic limit, or a container that of systemd. With a limit that the administrator has set, a pod is left to cope. */
     public boolean leaksProcesses(Pod pod) {
-        return settings.podMaxPids() == IsolationSettings.AUTOMATIC
-                && usage(pod).tasks() >= pidLimit * 95 / 100;
+        if (settings.podMaxPids() != IsolationSettings.AUTOMATIC) {
+            return false;
+        }
+        long tasks = usage(pod).tasks();
+        return tasks >= pidLimit * 95 / 100
+                || (tasks >= pidLimit / 4 && usage(pod).hasChildWithoutFreeTasks());
     }
 
     /**

@@ -126,6 +126,24 @@ class PodCgroupsTest {
     }
 
     @Test
+    void aContainerAtSystemdsTaskLimitLeaksProcesses() throws IOException {
+        CgroupFixture host = new CgroupFixture(root, CgroupDriver.SYSTEMD);
+        Path slice = root.resolve("kubepods.slice/kubepods-burstable.slice/" + SLICE);
+        Path scope = Files.createDirectories(slice.resolve("cri-containerd-12ab.scope"));
+        Files.writeString(scope.resolve("pids.max"), "4915\n");
+        PodCgroups pods = host.pods(IsolationSettings.DEFAULT);
+        List<Boolean> verdicts = new ArrayList<>();
+
+        for (int tasks : List.of(4500, 4915)) {
+            Files.writeString(scope.resolve("pids.current"), tasks + "\n");
+            Files.writeString(slice.resolve("pids.current"), tasks + 1 + "\n");
+            verdicts.add(pods.leaksProcesses(pod("a-1", container("cpu", "1"))));
+        }
+
+        assertThat(verdicts).containsExactly(false, true);
+    }
+
+    @Test
     void podDoesNotStartIfItsPidLimitCannotBeEnforced() throws IOException {
         PodCgroups pods = new CgroupFixture(root, CgroupDriver.CGROUPFS).pods(PID_LIMIT);
 

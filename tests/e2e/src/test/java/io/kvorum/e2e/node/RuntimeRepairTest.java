@@ -188,12 +188,13 @@ class RuntimeRepairTest {
     @Test
     void theControlPlaneRunsWhileContainerdExitsAtEachStart() {
         stop();
-        run("mv io.containerd.content.v1.content aside; touch io.containerd.content.v1.content");
+        String socket = "/run/k3s/containerd/containerd.sock.ttrpc";
+        run("rm -f %1$s; mkdir -p %1$s/occupied".formatted(socket));
         server.start();
         try {
             awaitControlPlaneWithoutRuntime("despite");
         } finally {
-            run("rm io.containerd.content.v1.content; mv aside io.containerd.content.v1.content");
+            run("rm -r " + socket);
         }
 
         server.awaitReady();
