@@ -18,6 +18,7 @@ import io.kvorum.kubelet.eviction.PodEvictor;
 import io.kvorum.kubelet.eviction.PodReports;
 import io.kvorum.kubelet.eviction.PodStops;
 import io.kvorum.kubelet.eviction.PodUsageMeter;
+import io.kvorum.kubelet.eviction.Pressure;
 import io.kvorum.kubelet.eviction.PressureGauge;
 import io.kvorum.kubelet.image.ImageGarbageCollector;
 import io.kvorum.kubelet.image.RuntimeImages;
@@ -27,6 +28,7 @@ import io.kvorum.kubelet.mirror.ImageCopies;
 import io.kvorum.kubelet.plugin.PluginFailed;
 import io.kvorum.kubelet.server.LogRotation;
 import io.kvorum.model.health.NodeMonitor;
+import io.kvorum.model.health.NodeProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.process.CommandFailed;
@@ -35,6 +37,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -45,6 +48,8 @@ import java.util.function.Supplier;
  */
 final class Housekeeping implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
+    /** A fast writer takes the last 5 % of a small disk in a few seconds. */
+    private static final Duration WATCH_INTERVAL = Duration.ofSeconds(2);
     /** The same interval as in upstream's kubelet. */
     private static final Duration VOLUME_CHECK_INTERVAL = Duration.ofMinutes(1);
 
@@ -67,6 +72,8 @@ final class Housekeeping implements AutoCloseable {
             "pods were stopped or evicted in the last hour, because they used too much of a resource");
     private final PodReports noisy =
             new PodReports(ProblemKind.POD_NOISY, Duration.ofMinutes(2), "pods put a heavy load on the node");
+    /** Only one task writes it. */
+    private volatile Pressure seen = Pressure.NONE;
 
     Housekeeping(KubeletContext context, CsiVolumeStatistics statistics, PodCgroups cgroups, PodStops stops) {
         this.config = context.config();
@@ -117,14 +124,40 @@ final class Housekeeping implements AutoCloseable {
         });
         // On a separate thread, because a registry may be slow.
         repeat("image-lists", INTERVAL, IMAGE_LIST_DEADLINE, lists::pullNew);
-        repeat("node-pressure-eviction", INTERVAL, DEADLINE, () -> {
-            if (copies.isDiskTight()) {
-                cleaner.makeRoom(copies::isDiskTight);
-                copies.imagesChanged();
-            }
-            pressureEviction.step(clock.instant());
-            cleaner.step();
-        });
+        BackgroundTask eviction = task("node-pressure-eviction", INTERVAL, DEADLINE)
+                .start(() -> {
+                    if (copies.isDiskTight()) {
+                        cleaner.makeRoom(copies::isDiskTight);
+                        copies.imagesChanged();
+                    }
+                    pressureEviction.step(clock.instant());
+                    cleaner.step();
+                });
+        tasks.add(eviction);
+        repeat("pressure-watch", WATCH_INTERVAL, DEADLINE, () -> wakeAtNewShortage(eviction));
+    }
+
+    private void wakeAtNewShortage(BackgroundTask eviction) {
+        Pressure before = seen;
+        seen = pressure.look();
+        if (seen.due().size() > before.due().size()) {
+            eviction.wake();
+        }
+    }
+
+    private List<NodeProblem> pressureProblems() {
+        List<String> resources = seen.conditions().stream()
+                .sorted()
+                .map(each -> each.name().toLowerCase(Locale.ROOT))
+                .toList();
+        return resources.isEmpty()
+                ? List.of()
+                : List.of(new NodeProblem(
+                        ProblemKind.NODE_PRESSURE,
+                        "resource pressure (%s) keeps new pods away, until %d s after the shortage has ended"
+                                .formatted(
+                                        String.join(", ", resources),
+                                        config.limits().eviction().transition().toSeconds())));
     }
 
     private void enforceLimits(Pod pod) {
@@ -202,13 +235,14 @@ final class Housekeeping implements AutoCloseable {
                 .every(interval)
                 .deadline(deadline)
                 .expecting(CriException.class, CommandFailed.class, PluginFailed.class, UncheckedIOException.class)
-                .backoff(INTERVAL, interval)
+                .backoff(INTERVAL, interval.compareTo(INTERVAL) < 0 ? INTERVAL : interval)
                 .uninterruptible();
     }
 
     void addChecksTo(NodeMonitor monitor) {
         monitor.watch(stopped::problems);
         monitor.watch(noisy::problems);
+        monitor.watch(this::pressureProblems);
     }
 
     @Override

@@ -71,6 +71,7 @@ public enum ProblemKind {
     DISK_SPACE_LOW("DiskSpaceLow", WARNING, REPORTED),
     DATASTORE_DISK_FULL("DatastoreDiskFull", CRITICAL, REPORTED),
     VOLUME_FILLS_DISK("VolumeFillsDisk", WARNING, REPORTED),
+    NODE_PRESSURE("NodePressure", ADVICE, REPORTED),
     POD_STOPPED("PodStopped", ADVICE, REPORTED),
     POD_NOISY("PodNoisy", ADVICE, REPORTED),
     DELETED_DATA_KEPT("DeletedDataKept", ADVICE, REPORTED),

@@ -233,9 +233,14 @@ record Remedy(String action, String check, String command) {
                         "Delete files with another pod that mounts the claim, roll out a corrected application, or free other space. The pods then start by themselves.",
                         "disk",
                         "kubectl get events -A --field-selector reason=VolumeFillsDisk");
+            case NODE_PRESSURE ->
+                new Remedy(
+                        "It ends by itself once the node has evicted the cause.",
+                        "workloads",
+                        "kubectl describe nodes");
             case POD_STOPPED ->
                 new Remedy(
-                        "The pod's events have the amounts. Correct the application, or give it requests and limits.",
+                        "`kubectl describe pod` has the details. Correct the application, or give it requests and limits.",
                         "workloads",
                         "kubectl get events -A --field-selector type=Warning");
             case POD_NOISY ->

@@ -2,6 +2,7 @@ package io.kvorum.model.linux;
 
 import java.io.File;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -53,11 +54,12 @@ public record CgroupUsage(Path root, String path) {
                 .orElse(0L);
     }
 
-    /** Returns the ID of a process in one of the cgroup's children. */
-    public Optional<Long> anyProcess() {
+    /** Returns the process IDs of each child cgroup that has any. */
+    public List<List<Long>> processesOfChildren() {
         return children()
-                .flatMap(child -> new ProcFile(child.resolve("cgroup.procs")).value().stream())
-                .findFirst();
+                .map(child -> new ProcFile(child.resolve("cgroup.procs")).values())
+                .filter(processes -> !processes.isEmpty())
+                .toList();
     }
 
     /** Returns true if one of the cgroup's children has used up its own limit of tasks, such as systemd's {@code DefaultTasksMax}. */

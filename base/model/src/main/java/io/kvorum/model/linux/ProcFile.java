@@ -5,11 +5,12 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A procfs file with one named value per line. Each call reads the file; a value is empty if it is missing or the file is unreadable. */
 public record ProcFile(Path path) {
@@ -34,13 +35,23 @@ public record ProcFile(Path path) {
 
     /** @param pattern matches at the start of a line, and has the number as its group */
     Optional<Long> match(String pattern) {
+        return matches(pattern).findFirst();
+    }
+
+    /** Returns the numbers of a file that has one in each line. */
+    List<Long> values() {
+        return matches("(\\d{1,18})\\n").toList();
+    }
+
+    private Stream<Long> matches(String pattern) {
         // A file in /proc/sys returns data only to the first read, which must therefore be large enough.
         try (InputStream in = Files.newInputStream(path)) {
-            Matcher line = PATTERNS.computeIfAbsent(pattern, _ -> Pattern.compile("(?m)^" + pattern))
-                    .matcher(new String(in.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1));
-            return line.find() ? Optional.of(Long.valueOf(line.group(1))) : Optional.empty();
+            return PATTERNS.computeIfAbsent(pattern, _ -> Pattern.compile("(?m)^" + pattern))
+                    .matcher(new String(in.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1))
+                    .results()
+                    .map(line -> Long.valueOf(line.group(1)));
         } catch (IOException e) {
-            return Optional.empty();
+            return Stream.empty();
         }
     }
 }

@@ -21,11 +21,9 @@ public final class ConnectionFloods {
         }
         return pods.stream()
                 .filter(pod -> !Boolean.TRUE.equals(pod.getSpec().getHostNetwork()))
-                .filter(pod -> cgroups.usage(pod)
-                                .anyProcess()
-                                .map(ConnectionFloods::socketsOf)
-                                .orElse(0L)
-                        >= MANY)
+                .filter(pod -> cgroups.usage(pod).processesOfChildren().stream()
+                        .limit(1)
+                        .anyMatch(processes -> socketsOf(processes.getFirst()) >= MANY))
                 .toList();
     }
 

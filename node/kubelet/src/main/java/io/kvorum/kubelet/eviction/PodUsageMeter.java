@@ -15,8 +15,10 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Measures the pods' usage of a resource. It walks their files, so use it only under pressure. Thread-safe. */
@@ -51,14 +53,29 @@ public final class PodUsageMeter implements NodePressureEviction.Usage {
                 .toList();
     }
 
-    /** Counts the writable layers, the logs and the ephemeral volumes. */
+    /** Counts the writable layers, deleted open files, logs and ephemeral volumes. The runtime's sizes of layers are up to ten seconds old. */
     private ToLongFunction<Pod> onDisk(
             ToLongFunction<RunningContainer> ofLayer, ToLongFunction<BasicFileAttributes> ofFile) {
         Map<String, Long> layers = RunningContainer.list(cri).stream()
                 .collect(Collectors.groupingBy(container -> container.pod().uid(), Collectors.summingLong(ofLayer)));
+        Set<Long> diskSizes = Stream.of(paths.kubelet(), paths.agent(), paths.containerdRoot())
+                .map(directory -> directory.toFile().getTotalSpace())
+                .filter(bytes -> bytes > 0)
+                .collect(Collectors.toSet());
         return pod -> {
             PodRef ref = PodRef.of(pod);
-            return layers.getOrDefault(ref.uid(), 0L)
+            List<List<Long>> containers = cgroups.usage(pod).processesOfChildren();
+            long currentLayers = containers.stream()
+                    .flatMap(processes -> ProcessFiles.layer(processes.getFirst()).stream())
+                    .mapToLong(layer -> sum(layer, ofFile))
+                    .sum();
+            long deleted = ProcessFiles.deleted(
+                            containers.stream().flatMap(List::stream).toList(), diskSizes)
+                    .stream()
+                    .mapToLong(ofFile)
+                    .sum();
+            return Math.max(layers.getOrDefault(ref.uid(), 0L), currentLayers)
+                    + deleted
                     + sum(paths.pod(ref.uid()).resolve("volumes/kubernetes.io~empty-dir"), ofFile)
                     + sum(paths.podLogs().resolve(ref.fullName()), ofFile);
         };

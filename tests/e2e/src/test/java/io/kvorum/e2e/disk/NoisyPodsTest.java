@@ -121,6 +121,20 @@ class NoisyPodsTest {
     }
 
     @Test
+    @Order(7)
+    void aDeletedOpenFileCountsForItsPod() {
+        site.run("""
+            cd /sys/fs/cgroup
+            if [ -d memory ]; then echo -1 >memory/memory.limit_in_bytes; else echo max >memory.max; fi
+            kubectl run hidden --image=busybox --restart=Never --overrides='{"spec": {"tolerations": [{"operator": "Exists"}], "nodeName": "h1"}}' -- \\
+              sh -c 'exec 3>/file; rm /file; while :; do dd if=/dev/zero bs=1M count=20 >&3; sleep 1; done 2>&-'
+            """);
+
+        site.awaitOutput("k3s status", "default/hidden (ephemeral-storage)");
+        site.awaitOutput("k3s status", "keeps new pods away");
+    }
+
+    @Test
     @Order(6)
     void aMemoryVolumeCountsForItsPod() {
         site.cluster.apply("h1", """
