@@ -117,7 +117,7 @@ final class PageData {
             case SERVICE_WITHOUT_ENDPOINTS -> "At least one LoadBalancer Service has no endpoints.";
             case DELETED_DATA_KEPT -> "Deleted data is kept for up to seven days.";
             case DELETED_DATA_ERASED -> "Deleted data was erased early, because its disk needed the space.";
-            case VOLUME_FILLS_DISK -> "Pods are stopped, because their volume was filling a disk.";
+            case VOLUME_FILLS_DISK -> "A volume was filling a disk, so its pods may be stopped.";
             case POD_STOPPED -> "Pods were stopped, because they used too much of a resource.";
             case POD_NOISY -> "Pods put a heavy load on a node.";
             case PODS_AWAIT_QUORUM -> "Pods wait for the quorum.";

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.Function;
@@ -52,6 +53,8 @@ public final class FillingVolumes implements AutoCloseable {
     private final VolumeHolds holds;
     private final PodStops stops;
     private final Map<Resource, VolumeGrowth> growths = new HashMap<>();
+    /** The volumes that have filled a disk, but are not stopped because they no longer grow. */
+    private final Map<Resource, String> suspects = new ConcurrentHashMap<>();
     private final BackgroundTask task = BackgroundTask.named("filling-volumes")
             .every(this::pause)
             .expecting(IOException.class, UncheckedIOException.class, CriException.class)
@@ -84,6 +87,7 @@ public final class FillingVolumes implements AutoCloseable {
                 claims.get().stream().filter(claim -> holds.of(claim).isEmpty()).toList();
         if (written.isEmpty()) {
             growths.clear();
+            suspects.clear();
         } else {
             watch(written);
         }
@@ -143,14 +147,24 @@ public final class FillingVolumes implements AutoCloseable {
                                 ? (long) ((double) claim.sizeBytes() / disk.totalBytes() * disk.totalInodes())
                                 : claim.sizeBytes(),
                         Math::max));
-        growths.computeIfAbsent(resource, _ -> new VolumeGrowth(volume -> measure(volume, isInodes)))
-                .step(level(directory, disk, isInodes), threshold, allowed, System.nanoTime())
-                .ifPresent(cause -> stop(
-                        cause,
-                        isInodes,
-                        written.stream()
-                                .filter(claim -> claim.path().equals(cause.path()))
-                                .toList()));
+        VolumeGrowth growth = growths.computeIfAbsent(resource, _ -> new VolumeGrowth(volume -> measure(volume, isInodes)));
+        Level level = level(directory, disk, isInodes);
+        growth.step(level, threshold, allowed, System.nanoTime())
+                .ifPresent(cause -> stop(cause, isInodes, writersOf(cause.path(), written)));
+        growth.suspect(level.available(), threshold, allowed)
+                .map(volume -> describe(writersOf(volume.getKey(), written).getFirst(), volume.getValue(), isInodes))
+                .ifPresentOrElse(text -> suspects.put(resource, text), () -> suspects.remove(resource));
+    }
+
+    private static List<LocalClaim> writersOf(Path volume, List<LocalClaim> written) {
+        return written.stream().filter(claim -> claim.path().equals(volume)).toList();
+    }
+
+    private static String describe(LocalClaim claim, long used, boolean isInodes) {
+        return isInodes
+                ? "claim %s was using up the disk's inodes, with %d files".formatted(claim.name(), used)
+                : "claim %s was filling the disk, with %d MiB in a volume of %d MiB"
+                        .formatted(claim.name(), used >> 20, claim.sizeBytes() >> 20);
     }
 
     private Level level(Path directory, FileSystemUsage disk, boolean isInodes) {
@@ -169,10 +183,7 @@ public final class FillingVolumes implements AutoCloseable {
 
     private void stop(VolumeGrowth.Cause cause, boolean isInodes, List<LocalClaim> writers) {
         LocalClaim claim = writers.getFirst();
-        String text = isInodes
-                ? "claim %s was using up the disk's inodes, with %d files".formatted(claim.name(), cause.used())
-                : "claim %s was filling the disk, with %d MiB in a volume of %d MiB"
-                        .formatted(claim.name(), cause.used() >> 20, claim.sizeBytes() >> 20);
+        String text = describe(claim, cause.used(), isInodes);
         holds.add(new VolumeHolds.Hold(
                 cause.path().toString(),
                 writers.stream().map(LocalClaim::writer).distinct().toList(),
@@ -194,7 +205,7 @@ public final class FillingVolumes implements AutoCloseable {
                 .limit(3)
                 .toList();
         return causes.isEmpty()
-                ? List.of()
+                ? suspects.values().stream().limit(1).map(text -> new NodeProblem(ProblemKind.VOLUME_FILLS_DISK, text)).toList()
                 : List.of(new NodeProblem(
                         ProblemKind.VOLUME_FILLS_DISK, "pods are stopped, because " + String.join(", and ", causes)));
     }

@@ -115,6 +115,16 @@ final class VolumeGrowth {
         return cause;
     }
 
+    /** Returns the volume that exceeds its claim most, with its usage, if the disk would be above the threshold without that excess. */
+    Optional<Map.Entry<Path, Long>> suspect(long free, long threshold, Map<Path, Long> allowed) {
+        Function<Map.Entry<Path, Long>, Long> excess = volume -> volume.getValue() - allowed.getOrDefault(volume.getKey(), 0L);
+        return histories.entrySet().stream()
+                .filter(volume -> free < threshold && allowed.containsKey(volume.getKey()))
+                .map(volume -> Map.entry(volume.getKey(), volume.getValue().used()))
+                .max(Comparator.comparing(excess))
+                .filter(volume -> excess.apply(volume) >= threshold - free);
+    }
+
     private void followRate(long free, long nanos) {
         if (rateFree == 0 || nanos - rateNanos >= RATE_NANOS) {
             lossPerSecond = rateFree <= free ? 0 : (long) ((rateFree - free) * 1e9 / (nanos - rateNanos));

@@ -59,6 +59,17 @@ class VolumeGrowthTest {
     }
 
     @Test
+    void aVolumeThatTookAllSpaceAtOnceIsNamed() {
+        write(RECORDER, 1);
+        assertThat(growth.suspect(free(), THRESHOLD, allowed)).isEmpty();
+
+        write(RECORDER, free());
+        write(RECORDER, 0);
+
+        assertThat(growth.suspect(free(), THRESHOLD, allowed)).contains(Map.entry(RECORDER, 5000L));
+    }
+
+    @Test
     void noVolumeIsStoppedForOtherFiles() {
         assertThat(fill(OTHER, 10)).isEmpty();
     }
