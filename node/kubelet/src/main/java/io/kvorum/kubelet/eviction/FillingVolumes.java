@@ -55,6 +55,7 @@ public final class FillingVolumes implements AutoCloseable {
     private final Map<Resource, VolumeGrowth> growths = new HashMap<>();
     /** The volumes that have filled a disk, but are not stopped because they no longer grow. */
     private final Map<Resource, String> suspects = new ConcurrentHashMap<>();
+
     private final BackgroundTask task = BackgroundTask.named("filling-volumes")
             .every(this::pause)
             .expecting(IOException.class, UncheckedIOException.class, CriException.class)
@@ -147,7 +148,8 @@ public final class FillingVolumes implements AutoCloseable {
                                 ? (long) ((double) claim.sizeBytes() / disk.totalBytes() * disk.totalInodes())
                                 : claim.sizeBytes(),
                         Math::max));
-        VolumeGrowth growth = growths.computeIfAbsent(resource, _ -> new VolumeGrowth(volume -> measure(volume, isInodes)));
+        VolumeGrowth growth =
+                growths.computeIfAbsent(resource, _ -> new VolumeGrowth(volume -> measure(volume, isInodes)));
         Level level = level(directory, disk, isInodes);
         growth.step(level, threshold, allowed, System.nanoTime())
                 .ifPresent(cause -> stop(cause, isInodes, writersOf(cause.path(), written)));
@@ -205,7 +207,10 @@ public final class FillingVolumes implements AutoCloseable {
                 .limit(3)
                 .toList();
         return causes.isEmpty()
-                ? suspects.values().stream().limit(1).map(text -> new NodeProblem(ProblemKind.VOLUME_FILLS_DISK, text)).toList()
+                ? suspects.values().stream()
+                        .limit(1)
+                        .map(text -> new NodeProblem(ProblemKind.VOLUME_FILLS_DISK, text))
+                        .toList()
                 : List.of(new NodeProblem(
                         ProblemKind.VOLUME_FILLS_DISK, "pods are stopped, because " + String.join(", and ", causes)));
     }

@@ -117,7 +117,8 @@ final class VolumeGrowth {
 
     /** Returns the volume that exceeds its claim most, with its usage, if the disk would be above the threshold without that excess. */
     Optional<Map.Entry<Path, Long>> suspect(long free, long threshold, Map<Path, Long> allowed) {
-        Function<Map.Entry<Path, Long>, Long> excess = volume -> volume.getValue() - allowed.getOrDefault(volume.getKey(), 0L);
+        Function<Map.Entry<Path, Long>, Long> excess =
+                volume -> volume.getValue() - allowed.getOrDefault(volume.getKey(), 0L);
         return histories.entrySet().stream()
                 .filter(volume -> free < threshold && allowed.containsKey(volume.getKey()))
                 .map(volume -> Map.entry(volume.getKey(), volume.getValue().used()))
