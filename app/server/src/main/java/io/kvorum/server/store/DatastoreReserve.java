@@ -6,6 +6,7 @@ import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.linux.DiskSpace;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.replaced.EntryUsage;
 import io.kvorum.process.Command;
 import io.kvorum.process.CommandFailed;
 import io.kvorum.server.config.ServerConfig;
@@ -39,6 +40,7 @@ public final class DatastoreReserve implements AutoCloseable {
     /** The reserve must not take a node below its default eviction threshold of 5 %. */
     private static final int FREE_PERCENT_AFTER_REFILL = 6;
 
+    private final Path directory;
     private final Path file;
     private final Path etcd;
     private final BackgroundTask task = BackgroundTask.named("disk-reserve")
@@ -59,6 +61,7 @@ public final class DatastoreReserve implements AutoCloseable {
     private volatile @Nullable Store store;
 
     private DatastoreReserve(Path dataDir) {
+        this.directory = NodeFile.DB.in(dataDir);
         this.file = NodeFile.DISK_RESERVE.in(dataDir);
         this.etcd = NodeFile.ETCD.in(dataDir);
     }
@@ -81,7 +84,7 @@ public final class DatastoreReserve implements AutoCloseable {
         return isScarce
                 ? Optional.of(
                         "the disk of %s is full, so only deletions, leases and status updates are accepted; free some space"
-                                .formatted(file.getParent()))
+                                .formatted(directory))
                 : Optional.empty();
     }
 
@@ -94,7 +97,7 @@ public final class DatastoreReserve implements AutoCloseable {
         if (!isOnDatastoreDisk()) {
             return;
         }
-        FileStore disk = knownDisk == null ? Files.getFileStore(file.getParent()) : knownDisk;
+        FileStore disk = knownDisk == null ? Files.getFileStore(directory) : knownDisk;
         knownDisk = disk;
         long total = disk.getTotalSpace();
         long size = Math.min(total / 16, Math.clamp(total / 100, 16 * MIB, 64 * MIB));
@@ -117,10 +120,8 @@ public final class DatastoreReserve implements AutoCloseable {
     }
 
     private boolean isOnDatastoreDisk() throws IOException {
-        return Files.exists(file.getParent())
-                && (Files.notExists(etcd)
-                        || Files.getAttribute(etcd, "unix:dev")
-                                .equals(Files.getAttribute(file.getParent(), "unix:dev")));
+        return Files.exists(directory)
+                && (Files.notExists(etcd) || EntryUsage.device(etcd) == EntryUsage.device(directory));
     }
 
     /** Other members can commit without this disk. */

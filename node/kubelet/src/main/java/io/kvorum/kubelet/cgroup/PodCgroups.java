@@ -61,7 +61,10 @@ public final class PodCgroups {
         return cgroups.files().usage(path(pod));
     }
 
-    /** Returns true if the pod has used up the automatic limit, or a container that of systemd. With a limit that the administrator has set, a pod is left to cope. */
+    /**
+     * Returns true if the pod has used up the automatic limit, or a container has used up systemd's. With a limit that the administrator has
+     * set, a pod is left to cope.
+     */
     public boolean leaksProcesses(Pod pod) {
         if (settings.podMaxPids() != IsolationSettings.AUTOMATIC) {
             return false;

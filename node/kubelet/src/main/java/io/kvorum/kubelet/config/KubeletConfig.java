@@ -264,11 +264,11 @@ public record KubeletConfig(
 
         /** Reserves the memory that Kvorum and containerd use, unless the administrator has set an amount. */
         public Limits reservingMemory(boolean isServer, long capacityBytes) {
-            long bytes = Math.min((isServer ? 448L : 256L) << 20, capacityBytes >> 22 << 20);
+            long mebibytes = Math.min(isServer ? 448 : 256, (capacityBytes >> 20) / 4);
             return new Limits(
                     values,
                     setNames,
-                    reserved.orMemory(bytes),
+                    reserved.orMemory(mebibytes << 20),
                     eviction,
                     images,
                     security,

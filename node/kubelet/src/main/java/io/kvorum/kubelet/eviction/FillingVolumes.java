@@ -170,10 +170,10 @@ public final class FillingVolumes implements AutoCloseable {
     }
 
     private Level level(Path directory, FileSystemUsage disk, boolean isInodes) {
-        DiskAmount kept = disks.erasable().apply(directory);
+        FileSystemUsage usage = disk.without(disks.erasable().apply(directory));
         return isInodes
-                ? new Level(disk.freeInodes() + kept.inodes(), disk.totalInodes())
-                : new Level(disk.freeBytes() + kept.bytes(), disk.totalBytes());
+                ? new Level(usage.freeInodes(), usage.totalInodes())
+                : new Level(usage.freeBytes(), usage.totalBytes());
     }
 
     /** Each volume has its own thread, so that one with many files does not delay the verdict on another. */
