@@ -91,6 +91,20 @@ final class StatusProblemsTest extends ThreeServerFixture {
     }
 
     @Test
+    void clusterIsUnavailableOnlyIfNoServerAcceptsWrites() {
+        List<NodeProblem> refusal = List.of(new NodeProblem(ProblemKind.SERVER_MEMORY_PRESSURE, "writes are rejected"));
+        nodes.add(agent("till", "v1", refusal.getFirst(), new NodeProblem(ProblemKind.DATASTORE_DISK_FULL, "forged")));
+        assertThat(collect().health()).isEqualTo(Health.HEALTHY);
+
+        self = withHost(self, refusal, Map.of(), NOW);
+        assertThat(collect().health()).isEqualTo(Health.DEGRADED);
+
+        peers.put("10.0.0.2", Optional.of(withHost(report("b", 5000), refusal, Map.of(), NOW)));
+        peers.put("10.0.0.3", Optional.of(withHost(report("c", 5000), refusal, Map.of(), NOW)));
+        assertThat(collect().health()).isEqualTo(Health.UNAVAILABLE);
+    }
+
+    @Test
     void annotationThatRemainsAfterARollbackIsIgnored() {
         nodes.add(agent("till", "v2", new NodeProblem(ProblemKind.DISK_SPACE_LOW, "full")));
 

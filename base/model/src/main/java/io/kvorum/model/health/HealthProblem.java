@@ -31,8 +31,7 @@ public record HealthProblem(String kind, String object, Severity severity, Strin
         return is(ProblemKind.QUORUM_LOST)
                 || is(ProblemKind.DATASTORE_UNAVAILABLE)
                 || is(ProblemKind.DATASTORE_FULL)
-                || is(ProblemKind.DATASTORE_DISK_FULL)
-                || is(ProblemKind.SERVER_MEMORY_PRESSURE)
+                || (severity == Severity.CRITICAL && ProblemKind.find(kind).filter(ProblemKind::isRefusalOfServer).isPresent())
                 || is(ProblemKind.DATASTORE_CORRUPT);
     }
 

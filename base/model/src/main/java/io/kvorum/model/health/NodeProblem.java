@@ -24,7 +24,7 @@ public record NodeProblem(ProblemKind kind, Severity severity, String detail, Li
         this(kind, kind.severity(), detail, List.of());
     }
 
-    /** Raises advice to a warning if the condition holds. */
+    /** Changes the severity to a warning if the condition holds. */
     public NodeProblem warningIf(boolean condition) {
         return condition ? new NodeProblem(kind, Severity.WARNING, detail, peers, claims) : this;
     }

@@ -159,6 +159,11 @@ public enum ProblemKind {
                         .contains(this);
     }
 
+    /** Returns true if one server rejects writes, which the others may accept. */
+    public boolean isRefusalOfServer() {
+        return this == DATASTORE_DISK_FULL || this == SERVER_MEMORY_PRESSURE;
+    }
+
     /** Returns the name of the check under which {@code k3s doctor} shows it. */
     public String check() {
         return Remedy.of(this).check();
