@@ -1,5 +1,6 @@
 #!/bin/sh
 # Stops Kvorum and everything it runs on this host: services, containers, mounts, network interfaces and rules. Keeps the data.
+# A node that leaves its cluster calls it with --keep-services.
 [ "$(id -u)" = 0 ] || exec sudo ${K3S_DATA_DIR:+--preserve-env=K3S_DATA_DIR} "$0" "$@"
 # The service's data directory.
 [ -n "${K3S_DATA_DIR:-}" ] ||
@@ -9,12 +10,14 @@ data=${K3S_DATA_DIR:-/var/lib/rancher/k3s}
 # Use the programs that the node selected, or else the bundled ones.
 PATH=/run/k3s/bin:$PATH:/usr/sbin:/sbin:$data/data/current/programs/bin
 
-for service in /etc/systemd/system/k3s*.service; do
-  [ ! -s "$service" ] || systemctl stop "$(basename "$service")"
-done
-for service in /etc/init.d/k3s*; do
-  [ ! -x "$service" ] || "$service" stop
-done
+if [ "${1:-}" != --keep-services ]; then
+  for service in /etc/systemd/system/k3s*.service; do
+    [ ! -s "$service" ] || systemctl stop "$(basename "$service")"
+  done
+  for service in /etc/init.d/k3s*; do
+    [ ! -x "$service" ] || "$service" stop
+  done
+fi
 
 # Prints root's processes in this PID namespace whose command line matches the pattern.
 processes() {

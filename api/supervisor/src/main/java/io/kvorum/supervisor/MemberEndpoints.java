@@ -10,7 +10,7 @@ import java.math.BigInteger;
 import java.util.List;
 import tools.jackson.core.JacksonException;
 
-/** Serves {@code /db/info}, which lists the etcd members as K3s does, and {@code /db/join}, which adds one. Thread-safe. */
+/** Serves {@code /db/info}, which lists the etcd members as K3s does, and the routes with which a server joins. Thread-safe. */
 public final class MemberEndpoints {
     private final StoreMembers members;
 
@@ -21,6 +21,7 @@ public final class MemberEndpoints {
     public List<Route> routes() {
         return List.of(
                 Route.of(MemberList.PATH, List.of("GET"), Access.SERVERS, this::info),
+                Route.of(MemberList.SEAT_PATH, List.of("GET"), Access.SERVERS, this::seat),
                 Route.of("/db/join", List.of("POST"), Access.SERVERS, this::join));
     }
 
@@ -37,8 +38,19 @@ public final class MemberEndpoints {
         try {
             ServerJson.respond(exchange, 200, document(members.join(request.node(), newcomer)));
         } catch (JoinRejected e) {
-            throw new RequestRejected(e.isPermanent() ? 409 : 503, String.valueOf(e.getMessage()));
+            throw e.response();
         }
+    }
+
+    private void seat(Exchange exchange) throws IOException {
+        try {
+            members.requireSeat(
+                    exchange.query().first("node").orElse(""),
+                    exchange.query().first("witness").orElse("").equals("true"));
+        } catch (JoinRejected e) {
+            throw e.response();
+        }
+        ServerJson.respondWithText(exchange, 200, "a seat is free");
     }
 
     private static MemberList.JoinRequest body(Exchange exchange) throws IOException {

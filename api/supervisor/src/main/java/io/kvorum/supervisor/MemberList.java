@@ -16,6 +16,12 @@ import org.jspecify.annotations.Nullable;
 public record MemberList(@JsonProperty("clusterID") String clusterId, List<Member> members) {
     public static final String PATH = "/db/info";
 
+    /** Tells whether a server with the parameters {@code node} and {@code witness} would be admitted. */
+    public static final String SEAT_PATH = "/db/seat";
+
+    /** The HTTP status for a server that must wait as a spare. */
+    public static final int SPARE_STATUS = 412;
+
     /** @param name empty while the member is joining */
     public record Member(
             @JsonProperty("ID") @Nullable BigInteger id,
@@ -33,6 +39,7 @@ public record MemberList(@JsonProperty("clusterID") String clusterId, List<Membe
      * The body of {@code /db/join}.
      *
      * @param id hexadecimal
+     * @param clientUrls empty for a witness
      */
     public record JoinRequest(
             String node,

@@ -16,6 +16,9 @@ public final class NodeIdentities {
     public static final Pattern NODE_NAME = Pattern.compile("[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?");
 
     public static final String PASSWORD_HEADER = "k3s-Node-Password";
+
+    /** Responds with 410 to a node whose client certificate is revoked, and with 200 to any other node. */
+    public static final String VALIDITY_PATH = "/v1-k3s/certificate-validity";
     /** The route with which an agent that has a valid certificate stores its password again. */
     public static final String PASSWORD_PATH = "/v1-k3s/node-password";
 

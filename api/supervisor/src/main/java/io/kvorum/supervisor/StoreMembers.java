@@ -30,18 +30,30 @@ public interface StoreMembers {
      */
     List<StoreMember> join(String nodeName, StoreMember newcomer);
 
+    /** @throws JoinRejected unless a new server of this node would be admitted now */
+    void requireSeat(String nodeName, boolean isWitness);
+
     /** Thrown when a server's join is rejected. */
     final class JoinRejected extends RuntimeException {
-        private final boolean isPermanent;
+        private final int status;
 
         /** @param isPermanent whether retrying is pointless */
         public JoinRejected(String reason, boolean isPermanent) {
-            super(reason);
-            this.isPermanent = isPermanent;
+            this(reason, isPermanent ? 409 : 503);
         }
 
-        public boolean isPermanent() {
-            return isPermanent;
+        private JoinRejected(String reason, int status) {
+            super(reason);
+            this.status = status;
+        }
+
+        public static JoinRejected ofSpare() {
+            return new JoinRejected(
+                    "the site has as many servers as its bootstrap-expect allows", MemberList.SPARE_STATUS);
+        }
+
+        RequestRejected response() {
+            return new RequestRejected(status, String.valueOf(getMessage()));
         }
     }
 }

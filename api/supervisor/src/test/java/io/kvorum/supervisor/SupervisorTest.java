@@ -137,6 +137,9 @@ class SupervisorTest {
 
     private final class Members implements StoreMembers {
         @Override
+        public void requireSeat(String nodeName, boolean isWitness) {}
+
+        @Override
         public String clusterId() {
             return "00000000000000aa";
         }

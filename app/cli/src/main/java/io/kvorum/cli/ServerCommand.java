@@ -61,12 +61,14 @@ final class ServerCommand implements Callable<Integer> {
         if (settings.isOn(ServerOptions.CLUSTER_RESET)) {
             reset(settings);
         } else {
-            var process = new NodeProcess(settings, ServerCommand.class);
+            var process = new NodeProcess(settings, ServerCommand.class)
+                    .reloadingWith(() -> NodeSettings.read(OptionTable.server(), arguments));
             process.run(true, given -> {
                 NodeContext context = given.with(given.currentSettings());
                 ServerConfig config = ServerConfigReader.read(context.settings(), context.host());
                 return (tasks, _, watch) -> {
-                    NodeContext complete = new SiteEntry(context, process::reportSearch).complete(config);
+                    NodeContext complete =
+                            new SiteEntry(context, process::reloadSettings, process::reportSearch).complete(config);
                     return new ServerProcess(
                             complete.equals(context) && config.site().expectedServers() == 0
                                     ? config

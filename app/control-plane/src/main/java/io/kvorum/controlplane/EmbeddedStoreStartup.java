@@ -12,6 +12,7 @@ import io.kvorum.membership.MemberAnnouncement;
 import io.kvorum.membership.MemberDiscovery;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.StoreOrigin;
+import io.kvorum.model.FinalStop;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.OperatorError;
@@ -71,8 +72,8 @@ public final class EmbeddedStoreStartup {
     private static Opened start(ControlPlaneSettings settings, JRaftLog log, InstantSource clock) {
         try {
             return new Opened(open(settings, log, clock), log);
-        } catch (MemberRemoved e) {
-            throw removed(settings, e);
+        } catch (MemberRemoved _) {
+            throw removed(settings);
         } catch (LogUnusable | MemberDamaged | BackendException e) {
             throw new OperatorError("failed to open the datastore: " + e.getMessage(), e);
         }
@@ -98,7 +99,7 @@ public final class EmbeddedStoreStartup {
                 .getPrivate()
                 .getEncoded();
         var own = new MemberAnnouncement(member.clusterId(), member.id(), settings.peer());
-        return new MemberDiscovery(own, secret, log::leadership, log::learnAddress).start();
+        return new MemberDiscovery(own, secret, log::leadership, log::learnAddress);
     }
 
     private static Path directory(ControlPlaneSettings settings) {
@@ -139,12 +140,12 @@ public final class EmbeddedStoreStartup {
                 member.clusterId());
     }
 
-    private static OperatorError removed(ControlPlaneSettings settings, Exception cause) {
-        return new OperatorError(
+    public static OperatorError removed(ControlPlaneSettings settings) {
+        return FinalStop.because(
+                FinalStop.Reason.REMOVED,
                 ("this server was removed from its cluster and has stopped serving. To rejoin as a new member, "
                                 + "run rm -rf %s and start the server")
-                        .formatted(settings.storeDirectory()),
-                cause);
+                        .formatted(settings.storeDirectory()));
     }
 
     /** @throws OperatorError if the store has stopped and no longer serves reads */
@@ -156,7 +157,7 @@ public final class EmbeddedStoreStartup {
                 throw new OperatorError("the datastore has stopped: " + e.getMessage(), damage);
             });
             if (String.valueOf(e.getMessage()).contains("removed")) {
-                throw removed(settings, e);
+                throw removed(settings);
             }
             throw new OperatorError("the datastore has stopped: " + e.getMessage(), e);
         } catch (StoreException e) {

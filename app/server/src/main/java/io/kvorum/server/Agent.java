@@ -22,6 +22,7 @@ import io.kvorum.membership.node.NodeBootstrap;
 import io.kvorum.membership.node.NodeCertificateRenewal;
 import io.kvorum.membership.node.NodeCredentials;
 import io.kvorum.membership.node.RangeCorrection;
+import io.kvorum.membership.node.RevocationWatch;
 import io.kvorum.membership.node.ServerCaDiscovery;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
@@ -170,6 +171,9 @@ public final class Agent implements RunningNode {
         AgentKubeconfigs.write(config.agentDirectory(), servers);
         logProgress("loaded the node's certificates and the cluster's settings");
 
+        var supervisor =
+                new ServerClient(servers, Trust.forServers(credentials.serverAuthorities(), credentials.kubelet()));
+        new RevocationWatch(config.joiningNode(), supervisor).rejectRevoked();
         KubeletStartup.Clients clients = clients(servers, credentials, balancer);
         NodeInstance instance =
                 parts.started("node instance", new NodeInstance(host, node.name(), clients.node(), context.restart()));
@@ -191,10 +195,8 @@ public final class Agent implements RunningNode {
                             agent)
                     .start(parts, runtime);
         }
-        var supervisor =
-                new ServerClient(servers, Trust.forServers(credentials.serverAuthorities(), credentials.kubelet()));
         NodeMonitor monitor = reportProblems(agent, clients.node(), supervisor);
-        watchForeignServer(monitor, supervisor, authorities, context);
+        watchMembership(monitor, supervisor, authorities, context);
         correctRanges(monitor, RangeCorrection.of(settings, supervisor, context.restart()));
         followServers(
                 clients.proxy(),
@@ -248,11 +250,12 @@ public final class Agent implements RunningNode {
     }
 
     /** Only logs, because an agent without a server cannot publish a problem. */
-    private void watchForeignServer(
+    private void watchMembership(
             NodeMonitor monitor, ServerClient servers, List<X509Certificate> authorities, NodeContext context) {
         var foreign = new ForeignServer(config.joiningNode(), token());
         monitor.measure(NodeMonitor.Schedule.every(FOREIGN_SERVER_INTERVAL), () -> {
             foreign.check(servers, authorities, context.restart());
+            new RevocationWatch(config.joiningNode(), servers).check(context.restart());
             return List.of();
         });
     }

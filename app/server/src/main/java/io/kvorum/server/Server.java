@@ -145,6 +145,7 @@ final class Server implements AutoCloseable {
             return new ExternalDatastore(config, datastore, directory.guard(), parts, clock);
         }
         return new EmbeddedEtcd(config, directory.guard(), parts, clock, attempt, host)
+                .restartingWith(context.restart())
                 .holdingVersionWhile(() ->
                         context.installation().filter(Installation::isOnTrial).isPresent());
     }
@@ -247,7 +248,7 @@ final class Server implements AutoCloseable {
                 status -> {
                     volumes.use(status);
                     return List.of(
-                            site.serve(cluster, status::status, clock),
+                            site.serve(cluster, status, clock),
                             backups.backups().summaries(status::status));
                 });
         health.forEach(this::started);

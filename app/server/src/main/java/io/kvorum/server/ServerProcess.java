@@ -2,6 +2,8 @@ package io.kvorum.server;
 
 import io.kvorum.http.BindFailed;
 import io.kvorum.http.HttpsServer;
+import io.kvorum.membership.succession.Departure;
+import io.kvorum.model.FinalStop;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.raft.MemberDamaged;
@@ -58,6 +60,9 @@ public final class ServerProcess implements RunningNode {
             try {
                 store.rejectStopped();
             } catch (OperatorError e) {
+                if (restartsAsSpare(e) || stopRequest.getCount() == 0) {
+                    return;
+                }
                 MemberDamaged damage = store.damage().orElseThrow(() -> e);
                 LOG.atWarn()
                         .addKeyValue("reason", damage.getMessage())
@@ -100,12 +105,29 @@ public final class ServerProcess implements RunningNode {
             return next;
         } catch (RuntimeException e) {
             next.close();
+            var _ = restartsAsSpare(e);
             MemberDamaged damage = MemberDamaged.in(e).or(next.store()::damage).orElse(null);
             if (attempt.damage() != null || damage == null) {
                 throw e;
             }
             return start(new StartAttempt(damage, attempt.stopCheck()), null);
         }
+    }
+
+    /** Records the end of this server's membership, if that is the failure. Returns true if the node then starts again, to wait as a spare. */
+    private boolean restartsAsSpare(RuntimeException failure) {
+        FinalStop.Reason reason = FinalStop.reasonOf(failure).orElse(null);
+        if (reason != FinalStop.Reason.REMOVED && reason != FinalStop.Reason.NOT_NEEDED) {
+            return false;
+        }
+        boolean isRemoved = reason == FinalStop.Reason.REMOVED;
+        Departure.record(
+                config.serverDirectory(), isRemoved ? Departure.Cause.REMOVED : Departure.Cause.NOT_NEEDED, "");
+        boolean becomesSpare = !isRemoved || config.site().expectedServers() > 0;
+        if (becomesSpare) {
+            context.restart().accept("this server is no longer a member, and becomes a spare");
+        }
+        return becomesSpare;
     }
 
     private void startComponents(Server server) {

@@ -142,7 +142,9 @@ final class BackupRun {
                 context.site().unsavedClaims().stream().limit(MAX_UNSAVED).toList(),
                 Stream.concat(Stream.of(server.urls().getFirst()), server.otherServers().get().stream())
                         .toList(),
-                server.caHash()));
+                server.caHash(),
+                context.settings().site().name(),
+                context.settings().site().givenUp(catalogue.backups(), manifest.cluster())));
     }
 
     private void writeContent() throws IOException {

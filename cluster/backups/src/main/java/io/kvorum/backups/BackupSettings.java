@@ -1,5 +1,6 @@
 package io.kvorum.backups;
 
+import io.kvorum.backups.lost.SiteIdentity;
 import io.kvorum.backups.repository.BackupRetention;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.snapshot.schedule.CronTimes;
@@ -31,7 +32,8 @@ public record BackupSettings(
         Duration timeout,
         Path configFile,
         boolean isDrill,
-        boolean restoresReplaced) {
+        boolean restoresReplaced,
+        SiteIdentity site) {
     /** Stands for the default schedule. */
     public static final String SPREAD = "default";
 

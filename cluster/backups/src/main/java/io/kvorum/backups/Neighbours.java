@@ -1,5 +1,6 @@
 package io.kvorum.backups;
 
+import io.kvorum.backups.lost.SiteIdentity;
 import io.kvorum.backups.repository.BackupCatalogue;
 import io.kvorum.backups.repository.BackupKeys;
 import io.kvorum.backups.repository.BackupManifest;
@@ -50,13 +51,17 @@ record Neighbours(BackupContext context, BackupTarget target) {
             return;
         }
         String cluster = context.server().clusterId();
+        var predecessors = new Predecessors(context, target);
+        predecessors.observe(catalogue);
         long previous = catalogue.backupsOf(cluster).stream()
                 .skip(1)
                 .mapToLong(BackupManifest::sequence)
                 .findFirst()
                 .orElse(0);
         String backup = catalogue.backups().stream()
-                .filter(each -> !each.cluster().equals(cluster) && each.sequence() >= previous)
+                .filter(each -> !each.cluster().equals(cluster)
+                        && each.sequence() >= previous
+                        && !predecessors.includes(SiteIdentity.tagOf(each)))
                 .map(BackupManifest::name)
                 .findFirst()
                 .orElse("");
@@ -84,7 +89,12 @@ record Neighbours(BackupContext context, BackupTarget target) {
         change(seen -> {
             Map<String, Instant> sites = new TreeMap<>(seen.sites());
             sites.values().removeIf(time -> !isRecent(time));
-            for (SiteSummary other : summaries.ofOthers()) {
+            Predecessors predecessors = new Predecessors(context, target);
+            for (SummaryFiles.Entry entry : summaries.ofOthers()) {
+                SiteSummary other = entry.summary();
+                if (predecessors.includes(entry.cluster())) {
+                    continue;
+                }
                 Instant time = other.time();
                 if (time != null && isRecent(time) && (sites.size() < MAX_NAMES || sites.containsKey(other.site()))) {
                     sites.merge(other.site(), time, (first, second) -> first.isAfter(second) ? first : second);

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A target that a command reads with only the token, while no server runs. Not thread-safe. */
@@ -31,9 +32,24 @@ public final class OfflineTarget implements AutoCloseable {
 
     public OfflineTarget(BackupTarget target, String token, S3Options s3, Targets.Host host)
             throws IOException, InterruptedException {
+        this(target, token, s3, host, new HashMap<>());
+    }
+
+    /** @param manifests see {@link BackupCatalogue#read} */
+    OfflineTarget(
+            BackupTarget target, String token, S3Options s3, Targets.Host host, Map<String, BackupManifest> manifests)
+            throws IOException, InterruptedException {
         var targets = new Targets(host, List.of(target), new BandwidthLimit(0), () -> s3, _ -> List.of());
         var keys = new BackupKeys(ServerToken.parse(token).password(), "");
-        this.catalogue = BackupCatalogue.read(targets.open(target), keys, new HashMap<>());
+        this.catalogue = BackupCatalogue.read(targets.open(target), keys, manifests);
+    }
+
+    List<BackupManifest> backups() {
+        return catalogue.backups();
+    }
+
+    boolean isComplete() {
+        return catalogue.problems().isEmpty();
     }
 
     /** Returns the result of {@code k3s backup list}. */
@@ -53,6 +69,10 @@ public final class OfflineTarget implements AutoCloseable {
 
     /** See {@link SitePlan#of}. */
     public SitePlan plan(SitePlan.Order order) {
+        return plan(order, _ -> true);
+    }
+
+    SitePlan plan(SitePlan.Order order, Predicate<BackupManifest> selection) {
         if (order.name().isEmpty() && !catalogue.problems().isEmpty()) {
             throw new BackupFailed("the newest backup is unknown, so name one from k3s backup list: "
                     + catalogue.problems().getFirst());
@@ -64,7 +84,7 @@ public final class OfflineTarget implements AutoCloseable {
         SitePlan plan = SitePlan.of(
                 catalogue.target().target(),
                 catalogue.backups().stream()
-                        .filter(each -> !pruned.contains(each))
+                        .filter(each -> selection.test(each) && !pruned.contains(each))
                         .toList(),
                 order);
         pruned.stream()

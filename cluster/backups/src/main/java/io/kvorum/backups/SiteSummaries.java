@@ -6,6 +6,7 @@ import io.kvorum.model.Sha256;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.status.ClusterStatus;
 import io.kvorum.status.SiteSummary;
+import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.ServerComponent;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -17,9 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes the {@link SiteSummary} to the buckets and directories of the backups. Without such a target, it starts nothing. Thread-safe. */
 final class SiteSummaries implements ServerComponent {
+    private static final Logger LOG = LoggerFactory.getLogger(SiteSummaries.class);
+
     static final String DIRECTORY = "sites";
     static final String FILE = "/summary.json";
 
@@ -36,12 +41,13 @@ final class SiteSummaries implements ServerComponent {
     private final Map<BackupTarget, Written> written = new HashMap<>();
     private final Map<BackupTarget, Long> readNanos = new HashMap<>();
     private final BackgroundTask task = BackgroundTask.named("site-summary")
-            .after(CHECK_INTERVAL)
             .every(CHECK_INTERVAL)
             .deadline(Duration.ofHours(1))
             .backoff(CHECK_INTERVAL, Duration.ofMinutes(5))
-            .expecting(IOException.class, EnvironmentFailed.class)
+            .expecting(IOException.class, EnvironmentFailed.class, StoreException.class)
             .build(this::write);
+
+    private boolean hasRun;
 
     SiteSummaries(BackupContext context, Supplier<ClusterStatus> status) {
         this.context = context;
@@ -64,7 +70,14 @@ final class SiteSummaries implements ServerComponent {
     }
 
     /** One server writes to a bucket, even without a quorum. Each one writes to the directories that it has mounted. */
-    private void write() throws IOException {
+    private void write() throws IOException, InterruptedException {
+        if (!hasRun) { // The status of a server that has just started means little.
+            hasRun = true;
+            for (BackupTarget target : targets) {
+                survey(target);
+            }
+            return;
+        }
         ClusterStatus current = status.get();
         SiteSummary summary = SiteSummary.of(current);
         boolean isFirst = current.servers().stream()
@@ -88,17 +101,28 @@ final class SiteSummaries implements ServerComponent {
         }
     }
 
+    /** A site without a quorum must still write its summary. */
+    private void survey(BackupTarget target) throws IOException, InterruptedException {
+        try {
+            new Predecessors(context, target).survey();
+        } catch (StoreException e) {
+            LOG.atDebug().setCause(e).log("failed to record the earlier clusters of a backup target");
+        }
+    }
+
     /** Also looks for other clusters, so that the first one in a target need not wait for its next backup. */
-    private void update(BackupTarget target, SiteSummary summary) throws IOException {
+    private void update(BackupTarget target, SiteSummary summary) throws IOException, InterruptedException {
         boolean isDue = isDue(target, summary);
         Long last = readNanos.get(target);
         if (!isDue && target.isS3() && last != null && System.nanoTime() - last < BUCKET_INTERVAL.toNanos()) {
             return;
         }
+        survey(target);
         Optional<SummaryFiles> existing = new Neighbours(context, target).observeSummaries();
         readNanos.put(target, System.nanoTime());
         if (isDue && existing.isPresent()) {
-            SiteSummary named = existing.get().withFreeName(summary);
+            SiteSummary named =
+                    existing.get().withFreeName(summary, new Predecessors(context, target)::protectsSummaryOf);
             String file = DIRECTORY + "/" + directoryOf(named.site()) + FILE;
             if (context.targets().replace(target, file, existing.get().content(named))) {
                 written.put(target, new Written(summary, System.nanoTime()));

@@ -14,6 +14,7 @@ record TargetWarnings(BackupContext context) {
             return problems;
         }
         for (BackupTarget target : targets) {
+            problems.addAll(new Predecessors(context, target).problems());
             List<String> others = new Neighbours(context, target).names();
             if (!others.isEmpty()) {
                 problems.add(ProblemKind.BACKUP_TARGET_SHARED.of(

@@ -3,6 +3,7 @@ package io.kvorum.backups;
 import static io.kvorum.backups.Samples.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.backups.lost.SiteIdentity;
 import io.kvorum.backups.node.SiteInventory.SiteNode;
 import io.kvorum.backups.repository.BackupRetention;
 import io.kvorum.backups.state.TargetState;
@@ -71,7 +72,8 @@ class BackupScheduleTest {
                 Duration.ZERO,
                 Path.of("/"),
                 false,
-                false);
+                false,
+                SiteIdentity.UNNAMED);
         for (int minute = 0; minute < 180; minute += 30) {
             // The hash code of one character is its value.
             CronTimes times = settings.schedule(Character.toString(minute), ZoneId.of("Europe/Vienna"))

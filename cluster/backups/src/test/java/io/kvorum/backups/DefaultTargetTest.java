@@ -4,6 +4,7 @@ import static io.kvorum.backups.Samples.NOW;
 import static io.kvorum.backups.storage.BackupTarget.PEERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.backups.lost.SiteIdentity;
 import io.kvorum.backups.node.LocalVolume;
 import io.kvorum.backups.node.SiteInventory;
 import io.kvorum.backups.repository.BackupHistory;
@@ -243,7 +244,8 @@ class DefaultTargetTest implements ObjectSource {
                 Duration.ZERO,
                 directory,
                 false,
-                false);
+                false,
+                SiteIdentity.UNNAMED);
         var server = new BackupServer(
                 "h1",
                 List.of(),

@@ -2,6 +2,7 @@ package io.kvorum.backups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.backups.lost.SiteIdentity;
 import io.kvorum.backups.repository.BackupRetention;
 import io.kvorum.backups.storage.BandwidthLimit;
 import io.kvorum.backups.storage.DirectoryFiles;
@@ -79,7 +80,8 @@ final class SiteListingTest {
                 Duration.ZERO,
                 directory,
                 false,
-                false);
+                false,
+                SiteIdentity.UNNAMED);
 
         assertThat(IntStream.range(0, 200)
                         .mapToObj(id -> settings.schedule(Sha256.hex("ca" + id))

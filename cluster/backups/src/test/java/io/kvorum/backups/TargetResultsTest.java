@@ -2,6 +2,7 @@ package io.kvorum.backups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kvorum.backups.lost.SiteIdentity;
 import io.kvorum.backups.repository.BackupManifest;
 import io.kvorum.backups.repository.BackupRetention;
 import io.kvorum.backups.storage.BackupTarget;
@@ -26,7 +27,8 @@ class TargetResultsTest {
             Duration.ZERO,
             Path.of("/"),
             false,
-            false);
+            false,
+            SiteIdentity.UNNAMED);
     private final TargetResults results = new TargetResults(settings, "", progress::add);
 
     @Test

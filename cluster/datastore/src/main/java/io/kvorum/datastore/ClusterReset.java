@@ -6,6 +6,9 @@ import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.StoreOrigin;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.Revision;
+import io.kvorum.pki.PkiException;
+import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.ServerTokenFile;
 import io.kvorum.raft.Member;
 import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import io.kvorum.snapshot.bbolt.SnapshotInaccessible;
@@ -16,6 +19,7 @@ import io.kvorum.snapshot.restore.SnapshotRestore;
 import io.kvorum.snapshots.SnapshotSettings;
 import io.kvorum.snapshots.restore.BucketDownload;
 import io.kvorum.snapshots.restore.LocalSnapshots;
+import io.kvorum.snapshots.restore.RestoreReport;
 import io.kvorum.snapshots.restore.ServerPassword;
 import io.kvorum.snapshots.restore.SnapshotBootstrapData;
 import java.io.IOException;
@@ -23,6 +27,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +48,18 @@ public final class ClusterReset {
      * @param snapshot the snapshot to restore: a file, name, name prefix or date; null to keep the server's data
      * @param resetMembership makes this server the only member of the existing embedded etcd, and prepares a {@link ResetCopy}
      */
-    public record Request(@Nullable String snapshot, SnapshotSettings snapshots, Runnable resetMembership) {}
+    public record Request(
+            @Nullable String snapshot, SnapshotSettings snapshots, Runnable resetMembership, QuorumCheck quorum) {}
+
+    /** Keeps a reset from superseding a cluster that works. */
+    public interface QuorumCheck {
+        /**
+         * @param token has the hash of the cluster's CA
+         * @param addresses of its servers, besides those that this host knows
+         * @throws OperatorError if that cluster has a quorum
+         */
+        void requireNone(ServerToken token, List<String> addresses);
+    }
 
     private final DatastoreSettings config;
     private final Request request;
@@ -88,6 +104,7 @@ public final class ClusterReset {
                                     + "reset it again")
                             .formatted(directories.resetFlag()));
         }
+        ownToken().ifPresent(token -> request.quorum().requireNone(token, List.of()));
         String wanted = request.snapshot();
         var storageVersion = new StorageVersion(config.serverDirectory());
         if (wanted == null) {
@@ -107,6 +124,15 @@ public final class ClusterReset {
         } else {
             restore(found(wanted));
             storageVersion.write();
+        }
+    }
+
+    /** A restore must also work if the file is damaged. */
+    private Optional<ServerToken> ownToken() {
+        try {
+            return ServerTokenFile.read(config.serverDirectory()).filter(token -> token.caHash() != null);
+        } catch (PkiException _) {
+            return Optional.empty();
         }
     }
 
@@ -147,6 +173,11 @@ public final class ClusterReset {
                             seen.nodes().size()));
             Optional<String> password = ServerPassword.fitting(seen, config.serverDirectory(), config.token());
             Optional<String> authorities = authorities(seen, password);
+            authorities
+                    .flatMap(document -> password.map(text ->
+                            new ServerToken(new SnapshotBootstrapData.Opened(document).caHash(), "server", text)))
+                    .ifPresent(token ->
+                            request.quorum().requireNone(token, RestoreReport.serverAddressesIn(plain.file())));
             new ReplacedRevocations(config, clock).keep(request.snapshots().directory());
             Path restoring = directories.begin();
             authorities.ifPresent(

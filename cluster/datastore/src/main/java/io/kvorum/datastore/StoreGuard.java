@@ -199,13 +199,18 @@ public final class StoreGuard {
     /** Prepares for a new cluster: sets the etcd member aside, and deletes the marker files of the previous datastore. */
     public void leaveCluster() {
         LOG.atWarn().addKeyValue("file", newClusterFile.file()).log("starting a new, empty cluster as requested");
+        setAsideOldMember();
+        AtomicFile.delete(KnownServersFile.in(server));
+        endpointMarker.delete();
+    }
+
+    /** See {@link EtcdDirectory#setAsideOld}. */
+    public void setAsideOldMember() {
         try {
             new EtcdDirectory(server).setAsideOld(clock.instant());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot set aside the files in " + StoreOrigin.storeDirectory(server), e);
         }
-        AtomicFile.delete(KnownServersFile.in(server));
-        endpointMarker.delete();
     }
 
     /** Names the data that is absent if the server has neither a Raft log nor a SQLite file. */

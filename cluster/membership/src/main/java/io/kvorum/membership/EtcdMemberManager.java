@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
 public final class EtcdMemberManager implements StoreMembers {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdMemberManager.class);
     private static final Duration ENTRY_LIMIT = Duration.ofSeconds(60);
+    /** The time after which a learner that waits for its seat asks again, and so learns of a dismissal. */
+    private static final Duration SEAT_LIMIT = Duration.ofSeconds(5);
+
     private static final Duration CALL_LIMIT = Duration.ofSeconds(1);
     /** A member is considered down after this many failed calls. */
     private static final int CALLS = 3;
@@ -31,12 +34,12 @@ public final class EtcdMemberManager implements StoreMembers {
 
     private final Members members;
     private final long clusterId;
-    private final ReplacementPolicy policy;
+    private final Seats seats;
     /** Queues the additions of members, but not their catching up. A server that waits too long is told to retry. */
     private final Semaphore turn = new Semaphore(1, true);
 
-    public EtcdMemberManager(Members members, long clusterId, ReplacementPolicy policy) {
-        this.policy = policy;
+    public EtcdMemberManager(Members members, long clusterId, Seats seats) {
+        this.seats = seats;
         this.members = members;
         this.clusterId = clusterId;
     }
@@ -83,8 +86,13 @@ public final class EtcdMemberManager implements StoreMembers {
     private MemberId add(String nodeName, StoreMember newcomer) {
         var id = new MemberId(Long.parseUnsignedLong(newcomer.id(), 16));
         if (find(id).isEmpty()) {
+            boolean needsSeat = seats.policy().isEnabled();
+            if (needsSeat) {
+                seats.admit(id, nodeName, newcomer.clientUrls().isEmpty());
+            }
             clearPlace(nodeName, newcomer);
-            members.add(id, newcomer.peerUrls(), isHeld());
+            members.add(id, newcomer.peerUrls(), needsSeat);
+            seats.announceArrival();
             LOG.atInfo()
                     .addKeyValue("node", nodeName)
                     .addKeyValue("member", id)
@@ -98,15 +106,14 @@ public final class EtcdMemberManager implements StoreMembers {
     }
 
     private void awaitVote(MemberId id, StoreMember newcomer) {
-        if (find(id).map(ClusterMember::isLearner).orElse(false)) {
+        if (isLearner(id) && !seats.policy().isEnabled()) {
             members.awaitCaughtUp(id, ENTRY_LIMIT);
-            if (isHeld()) {
-                throw new JoinRejected(
-                        "this server is a learner until the server that it replaces has been unreachable for %d s"
-                                .formatted(policy.after().toSeconds()),
-                        false);
-            }
             members.promote(id);
+        } else if (isLearner(id) && !members.awaitVote(id, SEAT_LIMIT)) {
+            throw new JoinRejected(
+                    "this server is a learner until it has caught up, and any server that it replaces has been unreachable for %d s"
+                            .formatted(seats.policy().after().toSeconds()),
+                    false);
         }
         if (!members.awaitVote(id, ENTRY_LIMIT)) {
             if (find(id).isPresent() && answers(newcomer.peerUrls())) {
@@ -119,15 +126,24 @@ public final class EtcdMemberManager implements StoreMembers {
         }
     }
 
-    private boolean isHeld() {
-        return policy.holdsLearner(members.all(), member -> members.responds(member.id()));
+    private boolean isLearner(MemberId id) {
+        return find(id).filter(ClusterMember::isLearner).isPresent();
+    }
+
+    @Override
+    public void requireSeat(String nodeName, boolean isWitness) {
+        try {
+            seats.requireSeat(nodeName, isWitness);
+        } catch (StoreException e) {
+            throw new JoinRejected("it has no quorum", false);
+        }
     }
 
     private Optional<ClusterMember> find(MemberId id) {
         return members.all().stream().filter(member -> member.id().equals(id)).findFirst();
     }
 
-    /** Removes the member that the new member replaces: an earlier member of the same node, whose data or host was lost. */
+    /** Removes the member that the new member replaces: an earlier member of the same node, whose data or host was lost. With a policy, only the leader removes a voter. */
     private void clearPlace(String nodeName, StoreMember newcomer) {
         for (ClusterMember member : members.all()) {
             boolean isSameAddress = member.peerUrls().stream().anyMatch(newcomer.peerUrls()::contains);
@@ -139,8 +155,10 @@ public final class EtcdMemberManager implements StoreMembers {
                                 + "or stop that one if this host replaces it",
                         true);
             }
-            if (isSameAddress && !isSameNode && !member.isLearner() && policy.isEnabled()) {
-                freeAddress(member);
+            if (seats.policy().isEnabled() && !member.isLearner()) {
+                if (isSameAddress) {
+                    freeAddress(member);
+                }
             } else if (isSameNode || isSameAddress) {
                 members.remove(member.id());
                 LOG.atWarn()

@@ -24,7 +24,8 @@ public final class EtcdMembership implements ClusterMembership {
     private final int apiPort;
     private final boolean servesApi;
     private final ShutdownStack parts = new ShutdownStack();
-    private ReplacementPolicy replacement = ReplacementPolicy.NONE;
+    private Seats seats;
+    private List<Route> otherRoutes = List.of();
 
     /**
      * @param serverDirectory {@code <data-dir>/server}
@@ -37,11 +38,18 @@ public final class EtcdMembership implements ClusterMembership {
         this.store = store;
         this.self = self;
         this.apiPort = apiPort;
+        this.seats = new Seats(store, ReplacementPolicy.NONE);
     }
 
     /** Call it before the routes are served. */
     public EtcdMembership replacing(ReplacementPolicy policy) {
-        replacement = policy;
+        seats = new Seats(store, policy);
+        return this;
+    }
+
+    /** Call it before the routes are served. */
+    public EtcdMembership serving(List<Route> routes) {
+        otherRoutes = List.copyOf(routes);
         return this;
     }
 
@@ -52,7 +60,11 @@ public final class EtcdMembership implements ClusterMembership {
 
     @Override
     public List<Route> routes() {
-        return new MemberEndpoints(new EtcdMemberManager(store.members(), self.clusterId(), replacement)).routes();
+        return Stream.concat(
+                        new MemberEndpoints(new EtcdMemberManager(store.members(), self.clusterId(), seats))
+                                .routes().stream(),
+                        otherRoutes.stream())
+                .toList();
     }
 
     @Override
@@ -105,8 +117,8 @@ public final class EtcdMembership implements ClusterMembership {
         var tasks = new ShutdownStack();
         tasks.started("removal of members", new MemberRemoval(client, informers, new EtcdMemberRemover(store)));
         tasks.started("unreachable members", UnreachableMembers.watch(store, informers, warning, clock));
-        if (replacement.isEnabled()) {
-            tasks.started("replacement of members", new MemberReplacement(store, client, replacement));
+        if (seats.policy().isEnabled()) {
+            tasks.started("replacement of members", new MemberReplacement(store, client, informers, seats));
         }
         return tasks;
     }

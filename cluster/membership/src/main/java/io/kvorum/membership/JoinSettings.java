@@ -31,6 +31,11 @@ public record JoinSettings(
         critical = Collections.unmodifiableSortedMap(new TreeMap<>(critical));
     }
 
+    /** Returns the settings for the last known servers only. */
+    public JoinSettings withoutServer() {
+        return new JoinSettings(directory, null, null, agentToken, critical);
+    }
+
     /** Hides the tokens. */
     @Override
     public String toString() {

@@ -6,6 +6,7 @@ import io.kvorum.files.AtomicFile;
 import io.kvorum.files.FileDamage;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.NodeRecord;
 import io.kvorum.raft.LogUnavailable;
 import io.kvorum.store.StoreException;
 import java.io.UncheckedIOException;
@@ -17,6 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,11 +54,22 @@ public final class KnownServersFile implements AutoCloseable {
     }
 
     /** The other servers last known, such as {@code https://10.0.0.2:6443}; empty for a single server. */
-    static List<URI> lastKnownServers(Path serverDirectory) {
+    public static List<URI> lastKnownServers(Path serverDirectory) {
         return read(in(serverDirectory))
                 .lines()
                 .flatMap(line -> url(line).stream())
                 .toList();
+    }
+
+    /** Puts these servers before the others. Call it while no member runs. */
+    public static void prefer(Path serverDirectory, List<URI> servers) {
+        Path file = in(serverDirectory);
+        Stream<String> urls = Stream.concat(servers.stream(), lastKnownServers(serverDirectory).stream())
+                .distinct()
+                .map(URI::toString);
+        String text = Stream.concat(Stream.of(read(file).lines().findFirst().orElse("")), urls)
+                .collect(Collectors.joining("\n", "", "\n"));
+        NodeRecord.inServer(serverDirectory, NodeFile.KNOWN_SERVERS).update(text);
     }
 
     /** The file may be damaged, and Latin-1 decodes any bytes. */

@@ -12,7 +12,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The message that a member without a leader broadcasts: its ID and address, authenticated with a key that only the
+ * The message that a member broadcasts: its ID and address, authenticated with a key that only the
  * cluster's servers have.
  *
  * <pre>

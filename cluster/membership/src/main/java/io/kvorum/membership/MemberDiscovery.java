@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,11 +21,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets members find each other if their addresses changed while all were down. A member without a leader broadcasts its address, and the
- * other members try that address too. A wrong address is harmless, because members authenticate each other. Thread-safe.
+ * other members try that address too. A wrong address is harmless, because members authenticate each other. A leader
+ * broadcasts less often, so that former members and the servers of a superseded cluster find it. Thread-safe.
  */
 public final class MemberDiscovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberDiscovery.class);
     private static final Duration EVERY = Duration.ofSeconds(2);
+    private static final Duration LEADER_INTERVAL = Duration.ofSeconds(10);
+
     private final MemberAnnouncement own;
     private final Segment segment;
     private final byte[] secret;
@@ -35,6 +39,12 @@ public final class MemberDiscovery implements AutoCloseable {
     private volatile @Nullable InetSocketAddress destination;
     /** Guarded by this. */
     private @Nullable DatagramSocket socket;
+
+    private volatile Predicate<MemberAnnouncement> isStranger = _ -> false;
+    private volatile boolean hasHeardStranger;
+
+    /** Used only by the announcer. */
+    private long sentNanos = System.nanoTime() - LEADER_INTERVAL.toNanos();
 
     /** @param secret known only to this cluster's servers */
     public MemberDiscovery(
@@ -57,6 +67,11 @@ public final class MemberDiscovery implements AutoCloseable {
                 .backoff(EVERY, EVERY)
                 .expecting(IOException.class)
                 .build(this::announce);
+    }
+
+    /** @param test receives each announcement of another host, and returns true if that host is not a member; it is then answered */
+    public void answerStrangers(Predicate<MemberAnnouncement> test) {
+        isStranger = test;
     }
 
     /** Waits in the background for the member's address, and then does nothing on a network without broadcast. */
@@ -110,9 +125,17 @@ public final class MemberDiscovery implements AutoCloseable {
         if (destination == null) {
             findDestination();
         }
-        if (destination == null || announcer.isClosed() || leadership.get().leader() != null) {
+        Leadership current = leadership.get();
+        long sinceNanos = System.nanoTime() - sentNanos;
+        // Two strangers must not answer each other without a pause.
+        boolean isDue = current.leader() == null
+                || (hasHeardStranger && sinceNanos >= EVERY.toNanos())
+                || (current.isSelf() && sinceNanos >= LEADER_INTERVAL.toNanos());
+        if (destination == null || announcer.isClosed() || !isDue) {
             return;
         }
+        hasHeardStranger = false;
+        sentNanos = System.nanoTime();
         segment.send(own.sealed(secret), destination);
     }
 
@@ -130,8 +153,14 @@ public final class MemberDiscovery implements AutoCloseable {
     void heard(byte[] bytes, int length) {
         Optional<MemberAnnouncement> announcement = MemberAnnouncement.open(bytes, length, secret)
                 .filter(one ->
-                        one.clusterId() == own.clusterId() && !one.member().equals(own.member()));
-        if (announcement.isPresent()) {
+                        one.clusterId() != own.clusterId() || !one.member().equals(own.member()));
+        if (announcement.filter(isStranger).isPresent()) {
+            hasHeardStranger = true;
+            if (leadership.get().leader() != null) {
+                announcer.wake();
+            }
+        }
+        if (announcement.isPresent() && announcement.get().clusterId() == own.clusterId()) {
             LOG.atDebug()
                     .addKeyValue("member", announcement.get().member())
                     .addKeyValue("address", announcement.get().address())

@@ -53,6 +53,13 @@ public record MemberIdentity(MemberId id, String name, long clusterId) {
         return member;
     }
 
+    /** Returns the ID of the member on this disk; empty if there is none. */
+    public static String idIn(Path serverDirectory) {
+        return read(StoreOrigin.storeDirectory(serverDirectory), "")
+                .map(member -> member.id().toString())
+                .orElse("");
+    }
+
     private static Optional<MemberIdentity> read(Path directory, String nodeName) {
         return ChecksummedFile.read(directory.resolve(BACKUP))
                 .map(text -> text.split(" ", 3))

@@ -101,7 +101,7 @@ public final class MemberRemoval implements AutoCloseable {
     }
 
     /** The annotation counts only with the role label, which no agent can have written. */
-    private static String memberOf(Node node) {
+    static String memberOf(Node node) {
         Map<String, String> labels = node.getMetadata().getLabels();
         return labels != null && labels.containsKey(NodeRoles.ETCD) ? annotation(node, MEMBER_ANNOTATION) : "";
     }

@@ -1,63 +1,130 @@
 package io.kvorum.membership;
 
-import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.raft.MemberId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Decides when a new server replaces an unreachable one. Immutable.
+ * Decides which hosts vote. Each new server is a learner until it gets a vacant seat, or the seat of one unreachable voter. A host that can
+ * claim neither is a spare. Pure.
  *
- * @param servers the number of voters that the site should have; 0 if no server is replaced automatically
- * @param after the time for which a member must be unreachable
+ * @param servers the number of voters that the site should have, without a witness; 0 if every new server becomes a voter
+ * @param after the time for which a voter must be unreachable before another host replaces it; zero for never
  */
 public record ReplacementPolicy(int servers, Duration after) {
     public static final ReplacementPolicy NONE = new ReplacementPolicy(0, Duration.ZERO);
 
-    boolean isEnabled() {
-        return servers > 0 && after.isPositive();
+    private static final Duration MAX_LEARNER_SILENCE = Duration.ofMinutes(1);
+
+    /** Longer than a restart of a server, and than a server needs to follow a reset. */
+    private static final Duration SPARE_DELAY = Duration.ofSeconds(30);
+
+    /** A change of the membership. */
+    public sealed interface Step {}
+
+    /** The learner takes a vacant seat. */
+    public record Promote(Seat learner) implements Step {}
+
+    /** The successor has caught up, and takes the member's seat. */
+    public record Replace(Seat member, Seat successor) implements Step {}
+
+    /** The learner has left, or is not needed. */
+    public record Dismiss(Seat learner) implements Step {}
+
+    public boolean isEnabled() {
+        return servers > 0;
     }
 
-    /** Returns true if a new server must stay a learner. As a voter, it would raise the quorum while a member is missing. */
-    boolean holdsLearner(List<ClusterMember> members, Predicate<ClusterMember> responds) {
-        List<ClusterMember> voters = voters(members);
-        return isEnabled() && voters.size() >= servers && !voters.stream().allMatch(responds);
+    /** Returns the time for which a spare must see a free seat before it joins. A removed server lets the other spares go first. */
+    public Duration delayOfSpare(boolean wasRemoved) {
+        return SPARE_DELAY.multipliedBy(wasRemoved ? 2 : 1);
     }
 
-    /**
-     * Selects the member to remove: a voter whose replacement has caught up, or a learner that has left.
-     *
-     * @param silences the time for which each unreachable member has been so
-     */
-    Optional<ClusterMember> select(
-            List<ClusterMember> members, Map<MemberId, Duration> silences, Predicate<ClusterMember> hasCaughtUp) {
-        List<ClusterMember> voters = voters(members);
-        long responding = voters.stream()
-                .filter(voter -> !silences.containsKey(voter.id()))
-                .count();
-        // The new server has become a voter if it was connected before the old one failed.
-        BooleanSupplier hasReplacement = () -> (voters.size() == servers + 1 && responding == servers)
-                || (voters.size() >= servers
-                        && members.stream()
-                                .anyMatch(member -> member.isLearner()
-                                        && !silences.containsKey(member.id())
-                                        && hasCaughtUp.test(member)));
-        return members.stream()
-                .filter(member ->
-                        silences.getOrDefault(member.id(), Duration.ZERO).compareTo(after) >= 0)
-                .sorted(Comparator.comparing(
-                                (ClusterMember member) -> silences.getOrDefault(member.id(), Duration.ZERO))
-                        .reversed())
-                .filter(member -> member.isLearner() || hasReplacement.getAsBoolean())
+    /** Returns true if a new server of this node has a seat to claim. */
+    public boolean admits(List<Seat> members, String node, boolean isWitness) {
+        var newcomer = new Seat(new MemberId(0), node, isWitness, true, null, false);
+        List<Seat> with = Stream.concat(
+                        members.stream().filter(member -> !(member.isLearner() && member.isOfSameNodeAs(newcomer))),
+                        Stream.of(newcomer))
+                .toList();
+        return members.stream().anyMatch(member -> !member.isLearner() && member.isOfSameNodeAs(newcomer))
+                || !claims(with).contains(new Dismiss(newcomer));
+    }
+
+    /** Returns the next change. The caller observes the members again after it. */
+    public Optional<Step> next(List<Seat> members, Predicate<Seat> hasCaughtUp) {
+        Stream<Step> absent = members.stream()
+                .filter(member -> member.isLearner() && member.hasBeenSilentFor(MAX_LEARNER_SILENCE))
+                .map(Dismiss::new);
+        return Stream.concat(claims(members).stream(), absent)
+                .filter(step -> switch (step) {
+                    case Promote(Seat learner) -> hasCaughtUp.test(learner);
+                    case Replace(Seat member, Seat successor) ->
+                        (member.isOfSameNodeAs(successor) || member.hasBeenSilentFor(after))
+                                && hasCaughtUp.test(successor);
+                    case Dismiss _ -> true;
+                })
                 .findFirst();
     }
 
-    private static List<ClusterMember> voters(List<ClusterMember> members) {
-        return members.stream().filter(member -> !member.isLearner()).toList();
+    /** Returns true if every seat has a running server, so that a former server could return only as a spare. */
+    public boolean isComplete(List<Seat> members) {
+        return after.isPositive()
+                && members.size() >= servers
+                && members.stream()
+                        .allMatch(member -> member.responds()
+                                && !member.isLearner()
+                                && !member.node().isEmpty());
+    }
+
+    /** Gives each running learner one seat, or none. */
+    private List<Step> claims(List<Seat> members) {
+        List<Seat> voters = new ArrayList<>(
+                members.stream().filter(member -> !member.isLearner()).toList());
+        List<Seat> learners = members.stream()
+                .filter(member -> member.isLearner() && member.responds())
+                .sorted(Comparator.comparing((Seat learner) -> !learner.isNamedSuccessor())
+                        .thenComparing(learner -> voters.stream().noneMatch(learner::isOfSameNodeAs)))
+                .toList();
+        List<Step> claims = new ArrayList<>();
+        for (Seat learner : learners) {
+            Step claim = claim(learner, voters);
+            claims.add(claim);
+            if (claim instanceof Replace replace) {
+                voters.remove(replace.member());
+            }
+            if (!(claim instanceof Dismiss)) {
+                voters.add(learner);
+            }
+        }
+        return claims;
+    }
+
+    private Step claim(Seat learner, List<Seat> voters) {
+        if (learner.isNamedSuccessor()) {
+            return new Promote(learner);
+        }
+        Optional<Seat> earlier = voters.stream().filter(learner::isOfSameNodeAs).findFirst();
+        if (earlier.isPresent()) {
+            return earlier.get().responds() ? new Dismiss(learner) : new Replace(earlier.get(), learner);
+        }
+        long witnesses = voters.stream().filter(Seat::isWitness).count();
+        boolean isEven = voters.size() % 2 == 0;
+        boolean isVacant = learner.isWitness() ? isEven && witnesses == 0 : voters.size() - witnesses < servers;
+        Optional<Seat> failed = voters.stream()
+                .filter(voter -> after.isPositive() && !voter.responds() && (voter.isWitness() || !learner.isWitness()))
+                .min(Comparator.comparing(Seat::isWitness)
+                        .thenComparing(voter -> Objects.requireNonNull(voter.silence()), Comparator.reverseOrder()));
+        // Beside an odd number of voters, another one raises the quorum, which the failed voter does not help to reach.
+        if (isVacant && (isEven || failed.isEmpty())) {
+            return new Promote(learner);
+        }
+        return failed.<Step>map(voter -> new Replace(voter, learner)).orElse(new Dismiss(learner));
     }
 }

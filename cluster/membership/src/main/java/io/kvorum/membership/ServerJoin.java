@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.kvorum.http.client.ServerClient;
 import io.kvorum.http.client.ServerRequest;
 import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.model.FinalStop;
 import io.kvorum.model.OperatorError;
 import io.kvorum.pki.PkiException;
 import io.kvorum.pki.ServerToken;
@@ -246,12 +247,13 @@ public final class ServerJoin {
      *
      * @param node the name of this server's node
      * @param peerUrl the URL at which other members reach this one
+     * @param clientUrls empty for a witness
      * @param join the join of the member's log; this method closes it
      */
-    public void takeIn(String node, MemberIdentity member, String peerUrl, String clientUrl, Join join)
+    public void takeIn(String node, MemberIdentity member, String peerUrl, List<String> clientUrls, Join join)
             throws InterruptedException {
-        var body = new MemberList.JoinRequest(
-                node, member.id().toString(), member.name(), List.of(peerUrl), List.of(clientUrl));
+        var body =
+                new MemberList.JoinRequest(node, member.id().toString(), member.name(), List.of(peerUrl), clientUrls);
         Set<URI> servers = new LinkedHashSet<>();
         servers.add(cluster.server());
         try (join) {
@@ -260,7 +262,10 @@ public final class ServerJoin {
                 return enterByAnyOf(servers, body);
             });
         } catch (ServerRequestFailed e) {
-            throw new OperatorError("cannot join the cluster: " + e.getMessage(), e);
+            String message = "cannot join the cluster: " + e.getMessage();
+            throw e.status() == MemberList.SPARE_STATUS
+                    ? FinalStop.because(FinalStop.Reason.NOT_NEEDED, message)
+                    : new OperatorError(message, e);
         } catch (RetryingRequest.Unanswered e) {
             throw new OperatorError(
                     "could not join the cluster: no progress for %d s: %s"

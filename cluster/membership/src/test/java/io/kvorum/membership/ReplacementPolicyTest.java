@@ -2,65 +2,96 @@ package io.kvorum.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kvorum.engine.member.ClusterMember;
+import io.kvorum.membership.ReplacementPolicy.Dismiss;
+import io.kvorum.membership.ReplacementPolicy.Promote;
+import io.kvorum.membership.ReplacementPolicy.Replace;
+import io.kvorum.membership.ReplacementPolicy.Step;
 import io.kvorum.raft.MemberId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ReplacementPolicyTest {
     private static final Duration AFTER = Duration.ofMinutes(5);
+    private static final Seat A = voter(1, "a", null);
+    private static final Seat B = voter(2, "b", null);
+    private static final Seat C = voter(3, "c", null);
+    private static final Seat FAILED = voter(3, "c", AFTER);
+    private static final Seat WITNESS = new Seat(new MemberId(9), "w", true, false, null, false);
+    private static final Seat NEW = learner(4, "d");
 
     private final ReplacementPolicy policy = new ReplacementPolicy(3, AFTER);
-    private final ClusterMember failed = member(1, false);
-    private final ClusterMember learner = member(9, true);
-    private final List<ClusterMember> voters = List.of(failed, member(2, false), member(3, false));
 
-    private static ClusterMember member(int id, boolean isLearner) {
-        return new ClusterMember(
-                new MemberId(id), "h" + id, List.of("https://10.0.0." + id + ":2380"), List.of(), isLearner);
+    private static Seat voter(long id, String node, Duration silence) {
+        return new Seat(new MemberId(id), node, false, false, silence, false);
     }
 
-    private List<ClusterMember> with(ClusterMember... others) {
-        return Stream.concat(voters.stream(), Stream.of(others)).toList();
+    private static Seat learner(long id, String node) {
+        return new Seat(new MemberId(id), node, false, true, null, false);
     }
 
-    @Test
-    void aMemberStaysUntilItsReplacementHasCaughtUpAndItsTimeIsOver() {
-        Map<MemberId, Duration> silent = Map.of(failed.id(), AFTER);
-
-        assertThat(policy.select(voters, silent, _ -> true)).isEmpty();
-        assertThat(policy.select(with(learner), silent, _ -> false)).isEmpty();
-        assertThat(policy.select(with(learner), Map.of(failed.id(), AFTER.minusSeconds(1)), _ -> true))
-                .isEmpty();
-        assertThat(policy.select(with(learner), silent, _ -> true)).contains(failed);
+    private Optional<Step> next(Seat... members) {
+        return policy.next(List.of(members), _ -> true);
     }
 
     @Test
-    void aReplacementThatWasConnectedFirstCountsButALargerClusterKeepsItsMembers() {
-        Map<MemberId, Duration> silent = Map.of(failed.id(), AFTER);
-
-        assertThat(policy.select(with(member(4, false)), silent, _ -> true)).contains(failed);
-        assertThat(policy.select(with(member(4, false), member(5, false)), silent, _ -> true))
-                .isEmpty();
+    void aVoterIsReplacedOnlyAfterTheTimeAndByALearnerThatHasCaughtUp() {
+        assertThat(next(A, B, FAILED)).isEmpty();
+        assertThat(next(A, B, voter(3, "c", AFTER.minusSeconds(1)), NEW)).isEmpty();
+        assertThat(policy.next(List.of(A, B, FAILED, NEW), _ -> false)).isEmpty();
+        assertThat(next(A, B, FAILED, NEW)).contains(new Replace(FAILED, NEW));
     }
 
     @Test
-    void aLearnerThatHasLeftIsRemovedAndReplacesNobody() {
-        assertThat(policy.select(
-                        with(learner), Map.of(failed.id(), AFTER.multipliedBy(2), learner.id(), AFTER), _ -> true))
-                .contains(learner);
+    void neitherAWitnessNorASurplusServerPassesForASuccessor() {
+        var two = new ReplacementPolicy(2, AFTER);
+
+        assertThat(two.next(List.of(A, FAILED, WITNESS), _ -> true)).isEmpty();
+        assertThat(two.next(List.of(A, B, FAILED), _ -> true)).isEmpty();
+        assertThat(policy.admits(List.of(A, B, FAILED), "w", true)).isFalse();
     }
 
     @Test
-    void aNewServerGetsNoVoteWhileAFullClusterMissesAMember() {
-        assertThat(policy.holdsLearner(with(learner), member -> !member.equals(failed)))
+    void aHostBeyondTheExpectedNumberIsASpare() {
+        assertThat(policy.admits(List.of(A, B), "d", false)).isTrue();
+        assertThat(policy.admits(List.of(A, B, C), "d", false)).isFalse();
+        assertThat(policy.admits(List.of(A, B, FAILED), "d", false)).isTrue();
+        assertThat(policy.admits(List.of(A, B, FAILED, NEW), "e", false)).isFalse();
+        assertThat(next(A, B, C, NEW)).contains(new Dismiss(NEW));
+    }
+
+    @Test
+    void twoServersHaveASeatForOneWitness() {
+        assertThat(policy.admits(List.of(A, B), "w", true)).isTrue();
+        assertThat(policy.admits(List.of(A, WITNESS), "x", true)).isFalse();
+        assertThat(new ReplacementPolicy(2, AFTER).admits(List.of(A, WITNESS), "b", false))
                 .isTrue();
-        assertThat(policy.holdsLearner(with(learner), _ -> true)).isFalse();
-        assertThat(policy.holdsLearner(voters.subList(1, 3), _ -> false)).isFalse();
-        assertThat(ReplacementPolicy.NONE.holdsLearner(with(learner), _ -> false))
-                .isFalse();
+    }
+
+    @Test
+    void aTimeOfZeroReplacesOnlyTheEarlierMemberOfTheSameNode() {
+        var never = new ReplacementPolicy(3, Duration.ZERO);
+        Seat again = learner(4, "c");
+
+        assertThat(never.admits(List.of(A, B, FAILED), "d", false)).isFalse();
+        assertThat(never.next(List.of(A, B, FAILED, again), _ -> true)).contains(new Replace(FAILED, again));
+        assertThat(never.isComplete(List.of(A, B, C))).isFalse();
+    }
+
+    @Test
+    void theNextLeaderPromotesANamedSuccessorWithoutAVacancy() {
+        var successor = new Seat(new MemberId(4), "d", false, true, null, true);
+
+        assertThat(new ReplacementPolicy(2, AFTER).next(List.of(A, B, successor), _ -> true))
+                .contains(new Promote(successor));
+    }
+
+    @Test
+    void aLearnerThatHasLeftIsDismissedAndClaimsNoSeat() {
+        var left = new Seat(new MemberId(4), "d", false, true, Duration.ofMinutes(1), false);
+
+        assertThat(next(A, B, FAILED, left)).contains(new Dismiss(left));
+        assertThat(policy.admits(List.of(A, B, FAILED, left), "e", false)).isTrue();
     }
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Delivers one receiver's queue in order, and repeats heartbeats and alerts, while this server is the sender. Not thread-safe. */
+/** Delivers one receiver's queue, a backlog as one digest, and repeats heartbeats and alerts, while this server is the sender. Not thread-safe. */
 final class Delivery {
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
     private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(60);
@@ -56,11 +56,31 @@ final class Delivery {
             repeat();
             return false;
         }
+        if (pending.size() > 1
+                && receiver.format() != Format.HEARTBEAT
+                && receiver.format() != Format.ALERTMANAGER
+                && sendDigest(pending)) {
+            pending.forEach(notification -> coordinator.finish(receiver, notification));
+            return true;
+        }
         if (receiver.format() != Format.HEARTBEAT) {
             sendQueued(pending.getFirst(), pending.size() > 1);
         }
         coordinator.finish(receiver, pending.getFirst());
         return true;
+    }
+
+    /** Returns false if the receiver rejects the content, which may be that of one notification. */
+    private boolean sendDigest(List<Notification> backlog) {
+        try {
+            sendQueued(Notification.digestOf(backlog), false);
+            return true;
+        } catch (DeliveryFailed e) {
+            if (!e.isContentRejected()) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     private void sendQueued(Notification notification, boolean hasSuccessor) {

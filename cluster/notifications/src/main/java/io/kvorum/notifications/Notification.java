@@ -3,10 +3,13 @@ package io.kvorum.notifications;
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.status.ClusterStatus;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One message to a receiver, in any format.
@@ -48,6 +51,24 @@ record Notification(
         problems = List.copyOf(problems);
         started = List.copyOf(started);
         resolved = List.copyOf(resolved);
+    }
+
+    /** Merges a backlog, oldest first. A problem that has come and gone is both started and resolved. */
+    static Notification digestOf(List<Notification> backlog) {
+        Notification last = backlog.getLast();
+        List<HealthProblem> started = latest(backlog.stream().flatMap(each -> each.started().stream()));
+        List<HealthProblem> resolved =
+                without(latest(backlog.stream().flatMap(each -> each.resolved().stream())), last.problems());
+        Event event = backlog.stream().anyMatch(each -> each.event() == Event.OUTAGE)
+                ? Event.OUTAGE
+                : without(started, resolved).isEmpty() ? Event.RECOVERY : Event.PROBLEM;
+        return new Notification(last.id(), event, last.time(), last.server(), last.problems(), started, resolved);
+    }
+
+    private static List<HealthProblem> latest(Stream<HealthProblem> problems) {
+        return List.copyOf(problems.collect(Collectors.toMap(
+                        HealthProblem::id, Function.identity(), (_, later) -> later, LinkedHashMap::new))
+                .values());
     }
 
     String health() {

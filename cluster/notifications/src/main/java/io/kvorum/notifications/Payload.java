@@ -72,7 +72,7 @@ record Payload(Map<String, String> headers, String body) {
         if (!title.matches("[ -~]*")) {
             title = "=?UTF-8?B?" + Base64.getEncoder().encodeToString(title.getBytes(StandardCharsets.UTF_8)) + "?=";
         }
-        boolean isCritical = notification.started().stream()
+        boolean isCritical = Notification.without(notification.started(), notification.resolved()).stream()
                 .anyMatch(problem -> problem.severity() == HealthProblem.Severity.CRITICAL);
         return new Payload(
                 Map.of("Content-Type", "text/plain; charset=utf-8", "Title", title, "Priority", isCritical ? "5" : "3"),
@@ -105,9 +105,13 @@ record Payload(Map<String, String> headers, String body) {
 
     private static String text(Notification notification, UnaryOperator<String> escape) {
         List<String> lines = new ArrayList<>();
-        notification.started().forEach(problem -> lines.add("New: " + problem.message() + " " + problem.action()));
-        notification.resolved().forEach(problem -> lines.add("Resolved: " + problem.message()));
+        List<HealthProblem> open = Notification.without(notification.started(), notification.resolved());
+        open.forEach(problem -> lines.add("New: " + problem.message() + " " + problem.action()));
+        Notification.without(notification.resolved(), notification.started())
+                .forEach(problem -> lines.add("Resolved: " + problem.message()));
         notification.ongoing().forEach(problem -> lines.add("Ongoing: " + problem.message()));
+        Notification.without(notification.started(), open)
+                .forEach(problem -> lines.add("Came and went: " + problem.message()));
         String text = lines.stream()
                 .map(line -> truncated(
                         escape.apply(line.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]+", " ")), MAX_LINE_BYTES))

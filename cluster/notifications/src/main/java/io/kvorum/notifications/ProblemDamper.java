@@ -4,6 +4,7 @@ import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.model.health.ProblemScope;
 import io.kvorum.status.ClusterStatus;
+import io.kvorum.status.PlannedChange;
 import io.kvorum.status.forecast.Failover;
 import java.time.Duration;
 import java.util.Comparator;
@@ -46,7 +47,12 @@ final class ProblemDamper {
 
     void observe(ClusterStatus status, Duration now) {
         histories.values().removeIf(history -> now.minus(history.lastSeen()).compareTo(RETENTION) > 0);
+        PlannedChange planned = PlannedChange.of(status.field(PlannedChange.FIELD));
         for (HealthProblem problem : status.problemDetails()) {
+            History known = histories.get(problem.id());
+            if (planned.causes(problem) && (known == null || !known.hasStarted() || known.hasEnded(now, true))) {
+                continue;
+            }
             histories.merge(problem.id(), new History(problem, now, now, 1), (old, _) -> old.seenAgain(problem, now));
         }
     }

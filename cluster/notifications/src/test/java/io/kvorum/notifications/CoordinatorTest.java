@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
+import io.kvorum.status.PlannedChange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -193,7 +194,7 @@ class CoordinatorTest {
     }
 
     @Test
-    void queueKeepsTheNewestNotificationsInOrderAcrossAPowerLoss() {
+    void backlogOutlastsAPowerLossAndIsSentAsOneDigest() {
         startAll();
         site.withoutUplink.addAll(SimulatedSite.SERVERS);
         for (int i = 0; i < 30; i++) {
@@ -205,9 +206,25 @@ class CoordinatorTest {
         site.runFor(30);
 
         assertThat(site.changes())
-                .hasSize(Outbox.MAX_PENDING)
-                .doesNotHaveDuplicates()
-                .endsWith("+WorkloadUnavailable/w29", "-WorkloadUnavailable/w29", "+SiteOutage");
+                .singleElement()
+                .asString()
+                .contains("+WorkloadUnavailable/w29", "-WorkloadUnavailable/w29", "+SiteOutage")
+                .doesNotContain("/w0 ");
+        assertThat(Payload.slack("shop", site.received.getFirst()).body())
+                .contains("was down, and is now healthy", "Came and went: No pod.");
+    }
+
+    @Test
+    void slowRestartInARolloutIsReportedOnlyIfItOutlastsTheStep() {
+        startAll();
+        site.planned = new PlannedChange("h2", List.of());
+        site.stop("h2");
+        site.runFor(200);
+        assertThat(site.changes()).isEmpty();
+
+        site.planned = PlannedChange.NONE;
+        site.runFor(60);
+        assertThat(site.changes()).containsExactly("+ServerUnreachable/h2");
     }
 
     @Test

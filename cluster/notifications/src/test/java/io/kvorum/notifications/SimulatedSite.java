@@ -3,6 +3,8 @@ package io.kvorum.notifications;
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.status.ClusterStatus;
+import io.kvorum.status.PlannedChange;
+import io.kvorum.status.StatusJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ final class SimulatedSite {
     final List<HealthProblem> problems = new ArrayList<>();
     final Set<String> withoutFlag = new TreeSet<>();
     final Set<String> withoutUplink = new TreeSet<>();
+    PlannedChange planned = PlannedChange.NONE;
     final Set<String> witnesses = new TreeSet<>();
     final Set<String> isolated = new TreeSet<>();
     Predicate<Notification> isRejected = _ -> false;
@@ -142,6 +145,11 @@ final class SimulatedSite {
                 new ClusterStatus.Datastore("etcd", null, null),
                 new ClusterStatus.Snapshots(null, null, null),
                 null,
-                null);
+                null,
+                "",
+                List.of(),
+                List.of(),
+                List.of(),
+                Map.of(PlannedChange.FIELD, StatusJson.write(planned)));
     }
 }

@@ -1,5 +1,6 @@
 package io.kvorum.site;
 
+import io.kvorum.status.PlannedChange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
  * @param baseline the IDs of the problems that the site had before
  * @param message what it waits for, or why it has failed
  * @param rejected true if the change itself has caused the failure
+ * @param workloads the marks of those that were available before the first restart
  */
 public record Rollout(
         String id,
@@ -30,7 +32,8 @@ public record Rollout(
         Map<String, NodeReport> reports,
         List<String> baseline,
         String message,
-        boolean rejected) {
+        boolean rejected,
+        List<String> workloads) {
     /** See {@link Rollout}. */
     public enum Phase {
         PREPARING,
@@ -46,7 +49,7 @@ public record Rollout(
     }
 
     public static Rollout of(String id, Change change, List<String> nodes, List<String> baseline) {
-        return new Rollout(id, change, nodes, Phase.PREPARING, 0, Map.of(), baseline, "", false);
+        return new Rollout(id, change, nodes, Phase.PREPARING, 0, Map.of(), baseline, "", false, List.of());
     }
 
     public Optional<NodeReport> report(String node) {
@@ -64,7 +67,7 @@ public record Rollout(
     }
 
     /** Ignores a report of another node, and one that would hide a failure before the others have reacted. */
-    Rollout with(String node, NodeReport report) {
+    public Rollout with(String node, NodeReport report) {
         if (!phase.isActive()
                 || !(nodes.contains(node) || change.source().equals(node))
                 || (phase != Phase.RETURNING
@@ -73,11 +76,11 @@ public record Rollout(
         }
         Map<String, NodeReport> changed = new TreeMap<>(reports);
         changed.put(node, report);
-        return new Rollout(id, change, nodes, phase, position, changed, baseline, message, rejected);
+        return new Rollout(id, change, nodes, phase, position, changed, baseline, message, rejected, workloads);
     }
 
     Rollout at(Phase next, int index, String text) {
-        return new Rollout(id, change, nodes, next, index, reports, baseline, text, rejected);
+        return new Rollout(id, change, nodes, next, index, reports, baseline, text, rejected, workloads);
     }
 
     Rollout saying(String text) {
@@ -94,10 +97,26 @@ public record Rollout(
                 reports,
                 baseline,
                 reason,
-                isRejection);
+                isRejection,
+                workloads);
     }
 
     Rollout withoutSettings() {
-        return new Rollout(id, change.withoutSettings(), nodes, phase, position, reports, baseline, message, rejected);
+        return new Rollout(
+                id, change.withoutSettings(), nodes, phase, position, reports, baseline, message, rejected, List.of());
+    }
+
+    Rollout watching(List<String> marks) {
+        return new Rollout(id, change, nodes, phase, position, reports, baseline, message, rejected, marks);
+    }
+
+    PlannedChange planned() {
+        boolean isRestarting = switch (phase) {
+            case SWITCHING ->
+                !has(current(), NodeReport.State.STARTED, NodeReport.State.HEALTHY, NodeReport.State.UNCHANGED);
+            case RETURNING -> !has(current(), NodeReport.State.RETURNED, NodeReport.State.UNCHANGED);
+            case PREPARING, DONE, FAILED, CANCELLED -> false;
+        };
+        return new PlannedChange(isRestarting ? current() : "", change.keys());
     }
 }

@@ -4,14 +4,17 @@ import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.site.NodeReport.State;
 import io.kvorum.site.Rollout.Phase;
+import io.kvorum.status.workload.WorkloadVersion;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides the next step of a {@link Rollout}. A new leader measures all times anew. Deterministic, and not thread-safe. */
-final class RolloutSteps {
+public final class RolloutSteps {
     private static final Duration RESPONSE_LIMIT = Duration.ofMinutes(3);
     private static final Duration PREPARATION_LIMIT = Duration.ofHours(24);
 
@@ -28,9 +31,12 @@ final class RolloutSteps {
     private static final List<ProblemKind> NO_OBSTACLES = List.of(
             ProblemKind.UPGRADE_FAILED,
             ProblemKind.NODE_ROLLED_BACK,
-            ProblemKind.WORKLOAD_AT_RISK,
+            ProblemKind.SITE_NOT_RESTORED,
             ProblemKind.TOKEN_COPY_MISSING,
             ProblemKind.BACKUP_TARGET_SHARED);
+
+    /** Bounds the size of the record. */
+    private static final int MAX_WORKLOADS = 2000;
 
     private final Duration healthPeriod;
     private String step = "";
@@ -40,19 +46,39 @@ final class RolloutSteps {
     private Duration worseFor = Duration.ZERO;
 
     /** @param healthPeriod the time for which the site must be healthy after each node's restart */
-    RolloutSteps(Duration healthPeriod) {
+    public RolloutSteps(Duration healthPeriod) {
         this.healthPeriod = healthPeriod;
     }
 
-    /** Returns the problems that keep an upgrade from starting. The failure of an earlier change does not. */
+    /** Returns the problems that keep an upgrade from starting. The failure of an earlier change does not, nor does one that a tenant can cause. */
     static List<HealthProblem> obstacles(List<HealthProblem> problems) {
         return problems.stream()
                 .filter(each -> NO_OBSTACLES.stream().noneMatch(each::is))
+                .filter(each -> ProblemKind.find(each.kind())
+                        .filter(ProblemKind::namesTenants)
+                        .isEmpty())
                 .toList();
     }
 
     /** @param now a monotonic time */
-    Rollout next(Rollout rollout, List<HealthProblem> problems, boolean isWindowOpen, Duration now) {
+    public Rollout next(
+            Rollout rollout,
+            List<HealthProblem> problems,
+            List<WorkloadVersion> workloads,
+            boolean isWindowOpen,
+            Duration now) {
+        Rollout next = advance(rollout, worse(rollout, problems, workloads), isWindowOpen, now);
+        // A node of the previous release drops the list when it writes the record.
+        return next.phase() == Phase.SWITCHING && next.workloads().isEmpty()
+                ? next.watching(workloads.stream()
+                        .filter(WorkloadVersion::isAvailable)
+                        .limit(MAX_WORKLOADS)
+                        .map(WorkloadVersion::mark)
+                        .toList())
+                : next;
+    }
+
+    private Rollout advance(Rollout rollout, Optional<HealthProblem> worse, boolean isWindowOpen, Duration now) {
         String current = "%s %s %d".formatted(rollout.id(), rollout.phase(), rollout.position());
         if (!current.equals(step)) {
             step = current;
@@ -66,10 +92,8 @@ final class RolloutSteps {
         Duration elapsed = now.minus(startedAt);
         return switch (rollout.phase()) {
             case PREPARING ->
-                failure(rollout)
-                        .orElseGet(() -> prepare(rollout, worse(rollout, problems), isWindowOpen, elapsed, interval));
-            case SWITCHING ->
-                failure(rollout).orElseGet(() -> observe(rollout, worse(rollout, problems), elapsed, interval));
+                failure(rollout).orElseGet(() -> prepare(rollout, worse, isWindowOpen, elapsed, interval));
+            case SWITCHING -> failure(rollout).orElseGet(() -> observe(rollout, worse, elapsed, interval));
             case RETURNING -> awaitReturn(rollout, elapsed);
             case DONE, FAILED, CANCELLED -> rollout;
         };
@@ -87,17 +111,23 @@ final class RolloutSteps {
                 .findFirst();
     }
 
-    private static Optional<HealthProblem> worse(Rollout rollout, List<HealthProblem> problems) {
-        boolean isRestarting =
-                rollout.phase() == Phase.SWITCHING && !rollout.has(rollout.current(), State.STARTED, State.HEALTHY);
-        return obstacles(problems).stream()
-                .filter(problem -> !rollout.baseline().contains(problem.id()))
+    private static Optional<HealthProblem> worse(
+            Rollout rollout, List<HealthProblem> problems, List<WorkloadVersion> workloads) {
+        Set<String> marks = Set.copyOf(rollout.workloads());
+        Set<String> unchanged = workloads.stream()
+                .filter(workload -> marks.contains(workload.mark()))
+                .map(WorkloadVersion::path)
+                .collect(Collectors.toSet());
+        Stream<HealthProblem> ofWorkloads = problems.stream()
+                .filter(problem ->
+                        problem.is(ProblemKind.WORKLOAD_UNAVAILABLE) && unchanged.contains(problem.object()));
+        Stream<HealthProblem> ofSite = obstacles(problems).stream()
+                .filter(problem -> !rollout.baseline().contains(problem.id())
+                        && !rollout.planned().causes(problem))
                 .filter(problem -> ProblemKind.find(problem.kind())
                         .filter(kind -> UNRELATED_CHECKS.contains(kind.check()))
-                        .isEmpty())
-                .filter(problem ->
-                        !isRestarting || !(problem.node().equals(rollout.current()) || problem.blocksWrites()))
-                .max(Comparator.comparing(HealthProblem::severity));
+                        .isEmpty());
+        return Stream.concat(ofSite, ofWorkloads).max(Comparator.comparing(HealthProblem::severity));
     }
 
     private Rollout prepare(
@@ -127,10 +157,12 @@ final class RolloutSteps {
 
     private Rollout observe(Rollout rollout, Optional<HealthProblem> worse, Duration elapsed, Duration interval) {
         String node = rollout.current();
-        healthyFor = worse.isEmpty() && rollout.has(node, State.HEALTHY) ? healthyFor.plus(interval) : Duration.ZERO;
+        boolean isHealthy = worse.isEmpty() && rollout.has(node, State.HEALTHY);
+        healthyFor = isHealthy ? healthyFor.plus(interval) : Duration.ZERO;
         worseFor = worse.isPresent() ? worseFor.plus(interval) : worseFor;
         boolean isLast = rollout.position() == rollout.nodes().size() - 1;
-        if (healthyFor.compareTo(healthPeriod) >= 0 || (worse.isEmpty() && rollout.has(node, State.UNCHANGED))) {
+        if ((isHealthy && healthyFor.compareTo(healthPeriod) >= 0)
+                || (worse.isEmpty() && rollout.has(node, State.UNCHANGED))) {
             return isLast
                     ? rollout.at(Phase.DONE, rollout.position(), "")
                     : rollout.at(Phase.SWITCHING, rollout.position() + 1, "");

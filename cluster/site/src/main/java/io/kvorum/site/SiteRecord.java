@@ -4,6 +4,9 @@ import io.kvorum.membership.SharedRecord;
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.health.ProblemKind;
 import io.kvorum.site.Rollout.Phase;
+import io.kvorum.status.PlannedChange;
+import io.kvorum.status.StatusJson;
+import io.kvorum.status.StatusSource;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.RequestRejected;
 import java.io.IOException;
@@ -109,7 +112,12 @@ public final class SiteRecord {
     }
 
     /** Needs no quorum. */
-    public List<HealthProblem> problems() {
+    public StatusSource.Report report() {
+        PlannedChange planned = peek().active().map(Rollout::planned).orElse(PlannedChange.NONE);
+        return new StatusSource.Report(problems(), Map.of(PlannedChange.FIELD, StatusJson.write(planned)));
+    }
+
+    private List<HealthProblem> problems() {
         SiteState state = peek();
         List<HealthProblem> problems = new ArrayList<>();
         Rollout rollout = state.rollout();

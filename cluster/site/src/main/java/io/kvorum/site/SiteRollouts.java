@@ -4,7 +4,11 @@ import io.kvorum.http.Exchange;
 import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.health.HealthProblem;
 import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.model.task.BoundedCall;
 import io.kvorum.site.Rollout.Phase;
+import io.kvorum.status.workload.Availability;
+import io.kvorum.status.workload.WorkloadObjects;
+import io.kvorum.status.workload.WorkloadVersion;
 import io.kvorum.store.Store;
 import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.ClusterApi;
@@ -20,6 +24,8 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,7 +63,8 @@ public final class SiteRollouts implements ServerComponent {
     public record Posted(String id, @Nullable NodeReport report, String confirmed) {}
 
     /** This server's view of the cluster. */
-    public record Server(Store store, ClusterApi api, String clusterId, InstantSource clock) {}
+    public record Server(
+            Store store, ClusterApi api, String clusterId, Callable<WorkloadObjects> workloads, InstantSource clock) {}
 
     private final UpgradeSettings settings;
     private final UpgradePlanner planner;
@@ -114,8 +121,13 @@ public final class SiteRollouts implements ServerComponent {
         if (active.isPresent()) {
             announce(active.get());
             List<HealthProblem> problems = planner.status().get().problemDetails();
+            List<WorkloadVersion> workloads = workloads();
             Rollout after = record.change(rollout -> steps.next(
-                            rollout, problems, windowOpenFor().isPresent(), Duration.ofNanos(System.nanoTime())))
+                            rollout,
+                            problems,
+                            workloads,
+                            windowOpenFor().isPresent(),
+                            Duration.ofNanos(System.nanoTime())))
                     .rollout();
             if (after != null
                     && (after.phase() != active.get().phase()
@@ -128,6 +140,16 @@ public final class SiteRollouts implements ServerComponent {
                         .log("the rollout has advanced");
             }
         }
+    }
+
+    /** A failure is the problem {@code WorkloadsUnknown}, which holds up the rollout. */
+    private List<WorkloadVersion> workloads() {
+        return BoundedCall.start(IDLE_INTERVAL, server.workloads())
+                .within(IDLE_INTERVAL)
+                .map(objects -> new Availability(
+                                objects, Set.of(), Set.of(), server.clock().instant())
+                        .versions())
+                .orElse(List.of());
     }
 
     private void announce(Rollout rollout) throws IOException {

@@ -8,6 +8,7 @@ import io.kvorum.model.health.ProblemKind;
 import io.kvorum.site.NodeReport.State;
 import io.kvorum.site.Rollout.Phase;
 import io.kvorum.site.release.Release;
+import io.kvorum.status.workload.WorkloadVersion;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.util.List;
@@ -19,7 +20,8 @@ final class RolloutStepsTest {
     private static final HealthProblem SHOP_DOWN =
             ProblemKind.WORKLOAD_UNAVAILABLE.of("default/shop", "The shop is down.");
 
-    private final RolloutSteps steps = new RolloutSteps(Duration.ofMinutes(1));
+    private List<WorkloadVersion> workloads = List.of(new WorkloadVersion("default/shop", "first", true));
+    private RolloutSteps steps = new RolloutSteps(Duration.ofMinutes(1));
     private Rollout rollout = rollout(false, List.of());
     private Duration now = Duration.ZERO;
     private boolean isWindowOpen = true;
@@ -35,7 +37,7 @@ final class RolloutStepsTest {
     private void pass(int seconds, HealthProblem... problems) {
         for (int second = 0; second < seconds; second++) {
             now = now.plusSeconds(1);
-            rollout = steps.next(rollout, List.of(problems), isWindowOpen, now);
+            rollout = steps.next(rollout, List.of(problems), workloads, isWindowOpen, now);
         }
     }
 
@@ -99,10 +101,49 @@ final class RolloutStepsTest {
     }
 
     @Test
+    void aWorkloadThatWasNotAvailableNeitherBlocksNorRevertsTheRollout() {
+        workloads = List.of(new WorkloadVersion("default/shop", "first", false));
+        assertThat(RolloutSteps.obstacles(
+                        List.of(SHOP_DOWN, ProblemKind.SERVICE_WITHOUT_ENDPOINTS.of("default/shop", ""))))
+                .isEmpty();
+        report(State.PREPARED, "a", "b");
+        pass(1, SHOP_DOWN);
+        report(State.HEALTHY, "a", "b");
+        pass(130, SHOP_DOWN);
+
+        assertThat(rollout.phase()).isEqualTo(Phase.DONE);
+    }
+
+    @Test
+    void aWorkloadThatItsOwnerHasChangedOrCreatedDoesNotCount() {
+        reachSecondNode();
+        workloads = List.of(
+                new WorkloadVersion("default/shop", "second", true), new WorkloadVersion("default/new", "new", true));
+        report(State.HEALTHY, "b");
+        pass(5);
+        pass(62, SHOP_DOWN, ProblemKind.WORKLOAD_UNAVAILABLE.of("default/new", "It is down."));
+
+        assertThat(rollout.phase()).isEqualTo(Phase.DONE);
+    }
+
+    @Test
+    void aStepWaitsForTheNodesReportWithoutAHealthPeriod() {
+        steps = new RolloutSteps(Duration.ZERO);
+        report(State.PREPARED, "a", "b");
+        pass(30);
+        assertThat(rollout.planned().restarting()).isEqualTo("a");
+
+        report(State.HEALTHY, "a");
+        pass(30);
+        assertThat(rollout.planned().restarting()).isEqualTo("b");
+    }
+
+    @Test
     void aProblemThatWasThereBeforeIsTolerated() {
-        rollout = rollout(false, List.of(SHOP_DOWN.id()));
+        HealthProblem full = ProblemKind.DISK_SPACE_LOW.of("b", "It is full.");
+        rollout = rollout(false, List.of(full.id()));
         report(State.UNCHANGED, "a", "b");
-        pass(3, SHOP_DOWN);
+        pass(3, full);
 
         assertThat(rollout.phase()).isEqualTo(Phase.DONE);
     }

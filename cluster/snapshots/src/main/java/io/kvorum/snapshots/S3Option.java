@@ -31,7 +31,7 @@ public record S3Option(String name, Form form, String help, Optional<String> var
             of("bucket-lookup-type", Form.TEXT, "S3 bucket lookup type: auto, dns or path"),
             of("region", Form.TEXT, "S3 region (default us-east-1)"),
             of("folder", Form.TEXT, "Key prefix in the S3 bucket"),
-            of("proxy", Form.TEXT, "Proxy for S3 requests, such as http://HOST:PORT"),
+            of("proxy", Form.SECRET, "Proxy for S3 requests, such as http://HOST:PORT"),
             of("config-secret", Form.TEXT, "Secret in kube-system that contains the S3 settings"),
             of("insecure", Form.SWITCH, "Connect to S3 over plain HTTP"),
             of("retention", Form.TEXT, "Number of snapshots to keep in S3"),

@@ -104,7 +104,8 @@ final class StatusAssessment {
         problems.addAll(nodeProblems());
         problems.addAll(workloadProblems());
         reports().forEach(report -> waitingPods(report).ifPresent(problems::add));
-        problems.addAll(ofNodes.others());
+        PlannedChange planned = PlannedChange.in(seen.features());
+        ofNodes.others().stream().filter(problem -> !planned.changes(problem)).forEach(problems::add);
         problems.addAll(releaseProblems());
         Stream.of(
                         serverCountProblem(),

@@ -98,7 +98,8 @@ final class StatusCollector {
         Optional<WorkloadObjects> objects = workloads.within(WORKLOAD_LIMIT);
         objects.ifPresent(found -> reports.add(
                 recreatedClaims(found, servers, listing.within(LIMIT).orElse(List.of()))));
-        Optional<Availability> availability = objects.map(found -> availability(found, servers));
+        Optional<Availability> availability = objects.map(
+                found -> availability(found, servers, PlannedChange.in(reports).restarting()));
         return new StatusAssessment(new Observation(
                         clock.instant(),
                         servers.stream()
@@ -192,14 +193,14 @@ final class StatusCollector {
         return reports;
     }
 
-    private Availability availability(WorkloadObjects objects, List<Observation.Server> servers) {
+    private Availability availability(WorkloadObjects objects, List<Observation.Server> servers, String restarting) {
         Set<String> unreachable =
                 ServerAvailability.of(servers, datastore.isReplicated()).unreachable();
         Set<String> waiting = servers.stream()
                 .flatMap(server -> Stream.ofNullable(server.report()))
                 .flatMap(report -> report.waitingPods().keySet().stream())
                 .collect(Collectors.toSet());
-        return new Availability(objects, unreachable, waiting, clock.instant());
+        return new Availability(objects, unreachable, waiting, restarting, clock.instant());
     }
 
     /**

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.zip.CRC32C;
 
 /** Maintenance operations on a member: hash, defragment, alarms and leadership transfer. Thread-safe; calls block. */
@@ -42,6 +43,16 @@ public final class Maintenance {
         this.config = config;
         this.indexLimit = new IndexLimit(
                 config.indexBytes(), () -> currentReplica.get().mvcc().indexBytes());
+    }
+
+    /** Makes this member's writes wait until the latch opens. Without a leader, they fail at once. */
+    public void holdWritesUntil(CountDownLatch permission) {
+        proposer.holdUntil(permission);
+    }
+
+    /** Rejects all further requests with this reason. The caller then closes the store. */
+    public void stopServing(String reason) {
+        proposer.stop(reason);
     }
 
     /** @param revision the last revision to hash; {@link Revision#ZERO} means the newest */

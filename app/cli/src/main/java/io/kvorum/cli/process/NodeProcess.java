@@ -1,6 +1,8 @@
 package io.kvorum.cli.process;
 
 import io.kvorum.cli.options.NodeSettings;
+import io.kvorum.model.FinalStop;
+import io.kvorum.model.OperatorError;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.model.task.TaskRegistry;
 import io.kvorum.server.RunningNode;
@@ -12,6 +14,7 @@ import io.kvorum.server.host.DataDisks;
 import io.kvorum.server.host.HostWatch;
 import io.kvorum.server.host.Logging;
 import io.kvorum.server.host.SystemdNotifier;
+import io.kvorum.server.node.NodeTeardown;
 import io.kvorum.server.site.NodeContext;
 import io.kvorum.site.node.Installation;
 import io.kvorum.site.node.SettingsTrial;
@@ -22,10 +25,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Runs a server or an agent until SIGTERM, and starts it again within this process when the host has changed. Used by one thread. */
 public final class NodeProcess {
-    private final Settings settings;
+    private Settings settings;
+    private Supplier<Settings> source;
     private final Class<?> command;
     private final SystemdNotifier manager = SystemdNotifier.ofEnvironment();
     private boolean hasStarted;
@@ -41,9 +46,21 @@ public final class NodeProcess {
     /** @param command names the logger of the configuration's warnings */
     public NodeProcess(Settings settings, Class<?> command) {
         this.settings = settings;
+        this.source = () -> settings;
         this.command = command;
         this.installation =
                 Installation.of(System.getenv(), settings.get(NodeOptions.CONFIG), NodeOptions.DEFAULT_DATA_DIR);
+    }
+
+    public NodeProcess reloadingWith(Supplier<Settings> reader) {
+        source = reader;
+        return this;
+    }
+
+    /** Reads the configuration again, for this start and the later ones, because a restore has added to it. */
+    public Settings reloadSettings() {
+        settings = source.get();
+        return settings;
     }
 
     /**
@@ -89,6 +106,11 @@ public final class NodeProcess {
                     }
                 }
             } while (signal.resume());
+        } catch (OperatorError e) {
+            if (FinalStop.reasonOf(e).isPresent() && !settings.isOn(ServerOptions.DISABLE_AGENT)) {
+                NodeTeardown.run(dataDir);
+            }
+            throw e;
         }
     }
 

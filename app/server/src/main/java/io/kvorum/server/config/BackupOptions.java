@@ -1,6 +1,7 @@
 package io.kvorum.server.config;
 
 import io.kvorum.backups.BackupSettings;
+import io.kvorum.backups.lost.SiteIdentity;
 import io.kvorum.backups.repository.BackupRetention;
 import io.kvorum.backups.storage.BackupTarget;
 import io.kvorum.server.config.Option.Scope;
@@ -41,6 +42,10 @@ final class BackupOptions {
     private static final Option<Boolean> RESTORE_REPLACED = GROUP.flag("backup-restore-replaced", OptionType.BOOLEAN)
             .help(
                     "Restore the local volumes of an automatically replaced server from their last backup, which loses their later changes");
+
+    private static final Option<String> IGNORED = GROUP.flag("ignore-backups-of", OptionType.LIST)
+            .help(
+                    "ID of an earlier cluster of this site, or all, whose backups are neither restored nor reported; for a deliberate fresh start");
 
     /** At a lower rate, the uploads that queue for one connection would time out. */
     private static final int MIN_KIBIBYTES = 64;
@@ -95,6 +100,11 @@ final class BackupOptions {
         if (timeout.isZero() || timeout.compareTo(Duration.ofDays(2)) > 0) {
             settings.problem("--backup-timeout must be above 0 and at most 48h");
         }
+        List<String> ignored = settings.list(IGNORED);
+        if (!ignored.stream().allMatch(id -> id.equals(SiteIdentity.ALL) || id.matches("[0-9a-f]{12}"))) {
+            settings.problem(
+                    "--ignore-backups-of must be all, or the 12 hex digits with which the status or the console names a cluster");
+        }
         return new BackupSettings(
                 List.copyOf(targets),
                 hasDefault,
@@ -106,6 +116,8 @@ final class BackupOptions {
                 timeout,
                 settings.get(NodeOptions.CONFIG).toAbsolutePath(),
                 settings.isOn(DRILL),
-                settings.isOn(RESTORE_REPLACED));
+                settings.isOn(RESTORE_REPLACED),
+                new SiteIdentity(
+                        settings.find(ServerOptions.SITE_NAME).orElse("").strip(), ignored));
     }
 }

@@ -45,7 +45,9 @@ public record ServerRoles(boolean isWitness, boolean servesApi, boolean usesRemo
     }
 
     private static void checkWitness(Settings settings, LocalData data) {
-        if (!settings.isSet(ServerOptions.SERVER) && !data.isEtcdMember()) {
+        if (!settings.isSet(ServerOptions.SERVER)
+                && !settings.isSet(ServerOptions.BOOTSTRAP_EXPECT)
+                && !data.isEtcdMember()) {
             settings.problem("--witness needs --server and --token, because a witness joins an existing cluster");
         }
         if (hasOtherDatastore(settings, data) && !data.isEtcdMember()) {

@@ -153,6 +153,16 @@ public final class Settings {
                 siteValues);
     }
 
+    /** Returns these settings as if they asked for the restore of a snapshot. */
+    public Settings restoring(Path snapshot, String token) {
+        return copy(
+                Map.of(
+                        ServerOptions.CLUSTER_RESET.name(), List.of("true"),
+                        ServerOptions.CLUSTER_RESET_RESTORE_PATH.name(), List.of(snapshot.toString()),
+                        ServerOptions.TOKEN.name(), List.of(token)),
+                siteValues);
+    }
+
     private Settings copy(Map<String, List<String>> overrides, Map<String, List<String>> site) {
         var copy = new Settings(table, environment);
         copy.values.putAll(local.values());

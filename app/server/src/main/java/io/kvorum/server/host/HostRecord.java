@@ -1,6 +1,7 @@
 package io.kvorum.server.host;
 
 import io.kvorum.files.AtomicFile;
+import io.kvorum.model.FinalStop;
 import io.kvorum.model.OperatorError;
 import io.kvorum.nodestate.NodeFile;
 import io.kvorum.nodestate.NodeRecord;
@@ -116,7 +117,8 @@ public final class HostRecord {
     }
 
     private OperatorError refusal() {
-        return new OperatorError(
+        return FinalStop.because(
+                FinalStop.Reason.COPY,
                 ("this host's disk is a copy: another host runs with the same identity. To make this host a new node, run the"
                                 + " uninstall script, which sets its volumes aside, and install it with another node name. To replace the other host"
                                 + " with this one, switch that host off and delete %s")

@@ -261,7 +261,7 @@ public final class KubeletStartup {
         }
     }
 
-    private static Path distribution() {
+    static Path distribution() {
         return Path.of(System.getenv().getOrDefault("KVORUM_HOME", "/usr/local/lib/kvorum"));
     }
 

@@ -6,6 +6,7 @@ import io.kvorum.server.config.ServerConfig;
 import io.kvorum.server.config.ServerConfigReader;
 import io.kvorum.server.config.Settings;
 import io.kvorum.server.config.catalogue.IgnoredSetting;
+import io.kvorum.site.SiteSettingsFile;
 import io.kvorum.site.node.SettingsChange;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,16 @@ record SiteRules(NodeContext context, ServerConfig running) implements SettingsC
     @Override
     public boolean isLocal(String key) {
         return running.site().options().isLocal(key);
+    }
+
+    /** Returns this server's site-wide values, without those on trial. */
+    Map<String, List<String>> storedValues() {
+        return context.trial().values().isEmpty()
+                ? running.site().options().values()
+                : read(SiteSettingsFile.read(running.serverDirectory()).values())
+                        .site()
+                        .options()
+                        .values();
     }
 
     /** Agents fetch these settings when they start. */

@@ -46,10 +46,7 @@ public record SiteSettingsRoutes(
                         INHERITED_PATH,
                         List.of("GET"),
                         Route.Access.SERVERS,
-                        exchange -> ServerJson.respond(
-                                exchange,
-                                200,
-                                new Values(config.site().options().values()))),
+                        exchange -> ServerJson.respond(exchange, 200, new Values(rules.storedValues()))),
                 Route.of(
                         PATH,
                         List.of("GET", "POST"),

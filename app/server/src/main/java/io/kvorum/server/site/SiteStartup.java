@@ -19,6 +19,8 @@ import io.kvorum.site.node.ReleaseChange;
 import io.kvorum.site.node.SettingsChange;
 import io.kvorum.site.release.ReleaseSource;
 import io.kvorum.status.ClusterStatus;
+import io.kvorum.status.PlannedChange;
+import io.kvorum.status.StatusService;
 import io.kvorum.status.StatusSource;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.ClusterApi;
@@ -27,8 +29,10 @@ import io.kvorum.supervisor.ServerComponent;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.NullNode;
 
 /** Creates a server's components for site settings and upgrades. Used by the starting thread. */
 public final class SiteStartup {
@@ -67,11 +71,12 @@ public final class SiteStartup {
     }
 
     public StatusSource statusSource() {
-        return StatusSource.ofProblems("upgrades", record::problems);
+        return new StatusSource("upgrades", record::report, Map.of(PlannedChange.FIELD, NullNode.getInstance()));
     }
 
     /** Returns the component that serves the commands and the other nodes. */
-    public ServerComponent serve(ClusterApi api, Supplier<ClusterStatus> status, InstantSource clock) {
+    public ServerComponent serve(ClusterApi api, StatusService service, InstantSource clock) {
+        Supplier<ClusterStatus> status = service::status;
         List<Route> routes = new ArrayList<>(
                 new SiteSettingsRoutes(config, rules, record, new SettingsCipher(store, password), status).routes());
         routes.add(rollouts.files().route());
@@ -82,7 +87,8 @@ public final class SiteStartup {
         return new SiteRollouts(
                 config.site().upgrades(),
                 new UpgradePlanner(record, status, source, config.node().name(), url),
-                new SiteRollouts.Server(store, api, ServerToken.hash(certificates.serverCaPem()), clock),
+                new SiteRollouts.Server(
+                        store, api, ServerToken.hash(certificates.serverCaPem()), service.workloads(), clock),
                 routes);
     }
 

@@ -18,6 +18,7 @@ import io.kvorum.membership.LeaderHandover;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.ServerJoin;
 import io.kvorum.membership.StoreOrigin;
+import io.kvorum.membership.succession.Departure;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.task.BackgroundTask;
@@ -31,6 +32,7 @@ import io.kvorum.snapshots.Snapshots;
 import io.kvorum.snapshots.restore.RestoredNodes;
 import io.kvorum.store.StoreException;
 import io.kvorum.supervisor.ClusterApi;
+import io.kvorum.supervisor.Route;
 import io.kvorum.supervisor.ServerComponent;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
@@ -40,6 +42,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +65,7 @@ public final class EmbeddedEtcd implements ServerStore {
     private final HostRecord host;
     private StoreOrigin origin = StoreOrigin.DISK;
     private BooleanSupplier holdsVersion = () -> false;
+    private Consumer<String> restart = _ -> {};
     private @Nullable ServerJoin join;
     private @Nullable EmbeddedStore store;
     private @Nullable JRaftLog startedLog;
@@ -87,6 +91,12 @@ public final class EmbeddedEtcd implements ServerStore {
     /** Keeps the cluster version from rising while this server may still roll back. */
     public EmbeddedEtcd holdingVersionWhile(BooleanSupplier condition) {
         holdsVersion = condition;
+        return this;
+    }
+
+    /** @param action restarts the node for the given reason, and must not block */
+    public EmbeddedEtcd restartingWith(Consumer<String> action) {
+        restart = action;
         return this;
     }
 
@@ -133,20 +143,23 @@ public final class EmbeddedEtcd implements ServerStore {
         MemberIdentity member = files.member().movedTo(opened.log().clusterId(), directory());
         clusterId = member.clusterId();
         String address = config.node().address();
-        parts.started("member discovery", EmbeddedStoreStartup.search(config.controlPlane(), member, opened.log()));
+        SuccessionStartup succession = new SuccessionStartup(config, parts, store(), member, restart);
+        succession.discover(files, opened.log());
         if (join != null) {
             join.takeIn(
                     config.node().name(),
                     member,
                     EtcdApiStartup.peerUrl(address),
-                    EtcdApiStartup.clientUrl(address),
+                    config.roles().isWitness() ? List.of() : List.of(EtcdApiStartup.clientUrl(address)),
                     opened.log().join());
         }
         if (origin == StoreOrigin.NOTHING) {
             awaitFirstEntry();
         }
         awaitLeader();
-        markRestoredNodes();
+        markRestoredNodes(succession);
+        Departure.clear(config.serverDirectory());
+        List<Route> routes = succession.start();
         KnownServersFile.saveIfPossible(
                 config.serverDirectory(), store(), member, config.listener().port());
         store().spaceMaintenance().start(config.isAutoDefragEnabled());
@@ -157,7 +170,8 @@ public final class EmbeddedEtcd implements ServerStore {
                         member,
                         config.listener().port(),
                         config.roles().servesApi())
-                .replacing(config.site().replacement());
+                .replacing(config.site().replacement())
+                .serving(routes);
     }
 
     /** A witness publishes no client URL, by which the other members recognize it. */
@@ -213,7 +227,7 @@ public final class EmbeddedEtcd implements ServerStore {
         }
     }
 
-    private void markRestoredNodes() throws InterruptedException {
+    private void markRestoredNodes(SuccessionStartup succession) throws InterruptedException {
         var nodes = new RestoredNodes(directory());
         // With other members, the cluster has run since the restore, and the conditions are current.
         if (!nodes.isPending()
@@ -221,6 +235,7 @@ public final class EmbeddedEtcd implements ServerStore {
                 || store().members().all().size() > 1) {
             nodes.cancel();
         } else if (EmbeddedStoreStartup.awaitLeader(store(), RESTORED_LEADER_LIMIT)) {
+            succession.beginGeneration();
             nodes.mark(store(), config.runsAgent() ? config.node().name() : null, NodeState.RESTORED, clock.instant());
         }
     }

@@ -1,11 +1,13 @@
 package io.kvorum.server.store;
 
+import io.kvorum.controlplane.EmbeddedStoreStartup;
 import io.kvorum.datastore.EtcdDirectory;
 import io.kvorum.datastore.StoreGuard;
 import io.kvorum.membership.JoinSettings;
 import io.kvorum.membership.PeerProbe;
 import io.kvorum.membership.ServerJoin;
 import io.kvorum.membership.StoreOrigin;
+import io.kvorum.membership.succession.Departure;
 import io.kvorum.model.OperatorError;
 import io.kvorum.nodestate.history.NodeHistory;
 import io.kvorum.raft.MemberDamaged;
@@ -13,6 +15,7 @@ import io.kvorum.secretsencryption.ProviderJoinCheck;
 import io.kvorum.server.config.ServerConfig;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,12 +55,21 @@ final class MemberRecovery {
      */
     Start prepare(@Nullable MemberDamaged damage) throws InterruptedException {
         NodeHistory history = config.readHistory(); // A migration may just have replaced the datastore.
-        boolean isUsable = damage == null && history.data().hasRaftLog();
+        Optional<Departure> departure =
+                Departure.read(server).filter(known -> known.isOfMemberIn(server) && directory.hasData());
+        boolean isUsable = damage == null && history.data().hasRaftLog() && departure.isEmpty();
         if (guard.isNewClusterAllowed() && !(isUsable && StoreOrigin.hasVoted(server))) {
             guard.leaveCluster();
             return new Start(StoreOrigin.NOTHING, null);
         }
+        if (departure.filter(known -> known.cause() == Departure.Cause.REMOVED).isPresent()
+                && config.site().expectedServers() == 0) {
+            throw EmbeddedStoreStartup.removed(config.controlPlane());
+        }
         if (!isUsable) {
+            if (history.hasServed() && departure.isPresent()) {
+                return rejoinAfter(departure.get());
+            }
             if (history.hasServed()) {
                 return rejoin(damage == null ? guard.missingData(history) : String.valueOf(damage.getMessage()));
             }
@@ -84,6 +96,22 @@ final class MemberRecovery {
         return new Start(StoreOrigin.CLUSTER, join);
     }
 
+    /** A superseded member may have the only copy of some writes. */
+    private Start rejoinAfter(Departure departure) throws InterruptedException {
+        boolean isSuperseded = departure.cause() == Departure.Cause.SUPERSEDED;
+        String reason = isSuperseded
+                ? "a reset or a restore has superseded this server's cluster"
+                : "this server was removed from its cluster";
+        ServerJoin join = prepareJoin(awaitHealthyPeers(reason));
+        LOG.atWarn().addKeyValue("reason", reason).log("rejoining as a new member");
+        if (isSuperseded) {
+            guard.setAsideOldMember();
+        } else {
+            guard.setAsideDamagedMember();
+        }
+        return new Start(StoreOrigin.CLUSTER, join);
+    }
+
     private ServerJoin prepareJoin(JoinSettings settings) throws InterruptedException {
         return ServerJoin.prepare(
                 settings,
@@ -92,7 +120,7 @@ final class MemberRecovery {
 
     private JoinSettings awaitHealthyPeers(String problem) throws InterruptedException {
         var probe = new PeerProbe(
-                config.joinSettings(), config.node().name(), config.listener().port());
+                Rejoin.settings(config), config.node().name(), config.listener().port());
         long deadline = System.nanoTime() + PEER_LIMIT.toNanos();
         boolean expectsPeers = StoreOrigin.hasKnownServers(server);
         String logged = "";

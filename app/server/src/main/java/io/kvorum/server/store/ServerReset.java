@@ -3,6 +3,7 @@ package io.kvorum.server.store;
 import io.kvorum.controlplane.DataDirectoryLock;
 import io.kvorum.datastore.ClusterReset;
 import io.kvorum.membership.StoreOrigin;
+import io.kvorum.membership.succession.Departure;
 import io.kvorum.model.OperatorError;
 import io.kvorum.raft.MemberDamaged;
 import io.kvorum.server.config.ServerConfig;
@@ -50,8 +51,12 @@ public final class ServerReset {
         nodes.beforeReset();
         try {
             var request = new ClusterReset.Request(
-                    config.recovery().snapshot(), config.snapshots(), () -> EtcdMembershipReset.run(config, clock));
+                    config.recovery().snapshot(),
+                    config.snapshots(),
+                    () -> EtcdMembershipReset.run(config, clock),
+                    config.backups().isDrill() ? (_, _) -> {} : new RunningQuorum(config));
             String message = ClusterReset.run(config.datastoreSettings(), request, clock, notes);
+            Departure.clear(config.serverDirectory());
             RestoreReport restored = RestoreReport.read(directory);
             if (config.recovery().snapshot() != null) {
                 adoptRanges(config, restored.addressRanges(), notes);

@@ -11,21 +11,26 @@ import io.kvorum.files.Directories;
 import io.kvorum.http.client.ServerRequestFailed;
 import io.kvorum.membership.TrustedCluster;
 import io.kvorum.model.OperatorError;
+import io.kvorum.model.task.BoundedCall;
 import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.server.config.RestoreSettings;
+import io.kvorum.server.config.ServerConfig;
 import io.kvorum.site.SiteSettingsFile;
 import io.kvorum.snapshots.restore.BundleContent;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -34,6 +39,7 @@ public record SiteRestore(Path configFile, Path dataDirectory, Map<String, Strin
     /** The token may have been rotated, and the rest belongs to the host that saved the backup. */
     private static final Set<String> OMITTED = Set.of("token", "token-file", "node-name");
 
+    private static final Duration RESPONSE_LIMIT = Duration.ofSeconds(30);
     private static final String DRILL = "backup-drill: true\n";
 
     /** @throws OperatorError if a node runs here, or the host has a datastore that must not be replaced */
@@ -60,17 +66,27 @@ public record SiteRestore(Path configFile, Path dataDirectory, Map<String, Strin
 
     /** @throws OperatorError if a server of the backup's cluster responds */
     public static void requireStopped(BackupManifest backup) {
+        runningServer(backup).ifPresent(url -> {
+            throw new OperatorError(
+                    "the site is still running at %s. To test the backup, add --drill. To replace the site, stop all of its servers first"
+                            .formatted(url));
+        });
+    }
+
+    /** Returns the URL of a server of the backup's cluster that responds. */
+    public static Optional<String> runningServer(BackupManifest backup) {
         BackupManifest.Context context = backup.context();
         if (context == null) {
-            return;
+            return Optional.empty();
         }
-        for (String url : context.servers()) {
-            if (caHash(url).equals(context.caHash())) {
-                throw new OperatorError(
-                        "the site is still running at %s. To test the backup, add --drill. To replace the site, stop all of its servers first"
-                                .formatted(url));
-            }
-        }
+        List<BoundedCall<Optional<String>>> calls = context.servers().stream()
+                .map(url -> BoundedCall.start(
+                        RESPONSE_LIMIT,
+                        () -> Optional.of(url).filter(_ -> caHash(url).equals(context.caHash()))))
+                .toList();
+        return calls.stream()
+                .flatMap(call -> call.within(RESPONSE_LIMIT).flatMap(Function.identity()).stream())
+                .findFirst();
     }
 
     /** Returns empty if no server responds. */
@@ -112,10 +128,7 @@ public record SiteRestore(Path configFile, Path dataDirectory, Map<String, Strin
         String drill = isDrill || hadDrill ? DRILL : "";
         String dataDir = "data-dir: %s\n".formatted(quoted(dataDirectory.toString()));
         writeDropIn(dataDir + drill);
-        // A site that was restored itself has a file of the same name.
-        var files = new TreeMap<>(download.content().files());
-        files.remove("config/config.yaml.d/" + RestoreSettings.DROP_IN);
-        var content = new BundleContent(download.content().token(), files);
+        BundleContent content = contentOf(download);
         content.put(BundleRestore.directories(configFile, dataDirectory), OMITTED, hadDrill, notes);
         writeDropIn(drill);
         String own = RestoreSettings.dataDirectory(configFile).equals(dataDirectory) ? "" : dataDir;
@@ -132,6 +145,27 @@ public record SiteRestore(Path configFile, Path dataDirectory, Map<String, Strin
         if (Files.exists(dropIn())) {
             notes.accept("wrote " + dropIn());
         }
+    }
+
+    /**
+     * Restores within a new server's process, whose configuration has the target.
+     *
+     * @param config returns that server's configuration for the restore of a snapshot
+     */
+    public void runBeforeStart(
+            OfflineTarget.Download download, Function<Path, ServerConfig> config, Consumer<String> notes)
+            throws IOException {
+        BundleContent content = contentOf(download);
+        content.put(BundleRestore.directories(configFile, dataDirectory), OMITTED, false, notes);
+        SiteSettingsFile.returnTo(NodeFile.SERVER.in(dataDirectory), content.siteSettings());
+        ServerReset.runWithoutReport(config.apply(download.snapshot()), InstantSource.system(), notes);
+    }
+
+    /** A site that was restored itself has a drop-in file of the same name. */
+    private static BundleContent contentOf(OfflineTarget.Download download) {
+        var files = new TreeMap<>(download.content().files());
+        files.remove("config/config.yaml.d/" + RestoreSettings.DROP_IN);
+        return new BundleContent(download.content().token(), files);
     }
 
     /**

@@ -13,6 +13,7 @@ import io.kvorum.membership.EtcdMembership;
 import io.kvorum.membership.KnownServersFile;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.ReplacementPolicy;
+import io.kvorum.membership.Seats;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.host.FreePorts;
 import io.kvorum.raft.Member;
@@ -74,8 +75,9 @@ class EtcdMembershipTest {
         EmbeddedStore second = open(log);
         var request = new StoreMember(SECOND.toString(), "h2-89abcdef", urls(moved), List.of(), true);
 
-        List<StoreMember> members =
-                new EtcdMemberManager(first.members(), FIRST.clusterId(), ReplacementPolicy.NONE).join("h2", request);
+        List<StoreMember> members = new EtcdMemberManager(
+                        first.members(), FIRST.clusterId(), new Seats(first, ReplacementPolicy.NONE))
+                .join("h2", request);
 
         assertThat(members).extracting(StoreMember::peerUrls).hasSize(2).contains(urls(addedAt));
         assertThat(second.members().awaitVote(SECOND, TIMEOUT)).isTrue();

@@ -255,6 +255,9 @@ class MemberRecoveryTest {
 
     private record Voters(int count) implements StoreMembers {
         @Override
+        public void requireSeat(String nodeName, boolean isWitness) {}
+
+        @Override
         public String clusterId() {
             return "00000000000000aa";
         }

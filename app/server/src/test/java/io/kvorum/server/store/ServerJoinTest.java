@@ -103,6 +103,9 @@ class ServerJoinTest {
 
     private static final class NoJoins implements StoreMembers {
         @Override
+        public void requireSeat(String nodeName, boolean isWitness) {}
+
+        @Override
         public String clusterId() {
             return clusterId;
         }
@@ -223,7 +226,8 @@ class ServerJoinTest {
         };
         clusterId = "00000000000000bb";
         try {
-            assertThatThrownBy(() -> join.takeIn("box", member, "https://[::1]:2380", "https://[::1]:2379", stalled))
+            assertThatThrownBy(() ->
+                            join.takeIn("box", member, "https://[::1]:2380", List.of("https://[::1]:2379"), stalled))
                     .hasMessageContaining("the cluster was reset or restored");
         } finally {
             clusterId = "00000000000000aa";

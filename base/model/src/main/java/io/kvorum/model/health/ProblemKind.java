@@ -107,6 +107,7 @@ public enum ProblemKind {
     VOLUME_BACKUP_MISSING("VolumeBackupMissing", ADVICE, TENANT),
     BACKUP_SECOND_WRITER("BackupSecondWriter", WARNING, CLUSTER),
     BACKUP_TARGET_SHARED("BackupTargetShared", WARNING, CLUSTER),
+    SITE_NOT_RESTORED("SiteNotRestored", CRITICAL, CLUSTER),
     TOKEN_COPY_MISSING("TokenCopyMissing", WARNING, CLUSTER),
     TOKEN_COPY_OUTDATED("TokenCopyOutdated", WARNING, CLUSTER),
     RESTORE_DRILL("RestoreDrill", ADVICE, CLUSTER),

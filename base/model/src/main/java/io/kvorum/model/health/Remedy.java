@@ -28,7 +28,7 @@ record Remedy(String action, String check, String command) {
                 new Remedy("Delete objects, or raise the datastore's quota.", "disk", "k3s status");
             case SPLIT_BRAIN ->
                 new Remedy(
-                        "Stop the servers of the cluster that you do not keep, and rejoin them; see docs/operating/recovery.md#rejoining-a-server.",
+                        "If this lasts, stop the servers of the cluster that you do not keep, and rejoin them; see docs/operating/recovery.md#rejoining-a-server.",
                         "service",
                         "k3s status");
             case SERVER_UNREACHABLE ->
@@ -387,6 +387,11 @@ record Remedy(String action, String check, String command) {
             case BACKUP_SECOND_WRITER ->
                 new Remedy(
                         "Stop the copy that is not the site. Then run `k3s backup prune --other-writers` on the site, which hides the copy's backups for 14 days and then deletes them.",
+                        "backups",
+                        "k3s backup list");
+            case SITE_NOT_RESTORED ->
+                new Remedy(
+                        "Restore the site; see docs/operating/backups.md#restoring-a-site. To keep this cluster instead, run k3s site set ignore-backups-of=ID.",
                         "backups",
                         "k3s backup list");
             case BACKUP_TARGET_SHARED ->

@@ -40,12 +40,33 @@ public record BackupManifest(
      * @param unsaved the first bound claims whose volumes are of a kind that no backup saves
      * @param servers the URLs at which a restore looks for the running site
      * @param caHash recognizes the site there
+     * @param site the value of {@code site-name}; empty if it is not set
+     * @param givenUp the tags of the earlier clusters in the target that an administrator has decided not to restore
      */
     public record Context(
-            BackupWriter writer, List<DataLoss> losses, List<String> unsaved, List<String> servers, String caHash) {
-        Context withLosses(List<DataLoss> others) {
-            return new Context(writer, others, unsaved, servers, caHash);
+            BackupWriter writer,
+            List<DataLoss> losses,
+            List<String> unsaved,
+            List<String> servers,
+            String caHash,
+            String site,
+            List<String> givenUp) {
+        public Context(
+                BackupWriter writer, List<DataLoss> losses, List<String> unsaved, List<String> servers, String caHash) {
+            this(writer, losses, unsaved, servers, caHash, "", List.of());
         }
+
+        Context withLosses(List<DataLoss> others) {
+            return new Context(writer, others, unsaved, servers, caHash, site, givenUp);
+        }
+    }
+
+    public String site() {
+        return context == null ? "" : context.site();
+    }
+
+    public List<String> givenUp() {
+        return context == null ? List.of() : context.givenUp();
     }
 
     public BackupWriter writer() {

@@ -98,6 +98,12 @@ public record ClusterRepository(OpenTarget target, Location location, BackupKeys
                 && !runIfOpened(UnaryOperator.identity(), "cat", "config", "--no-lock");
     }
 
+    /** Returns true if it has a backup, and one of the keys opens it. */
+    public boolean hasBackupsToOpen() throws IOException, InterruptedException {
+        return !files().list("snapshots").isEmpty()
+                && runIfOpened(UnaryOperator.identity(), "cat", "config", "--no-lock");
+    }
+
     /** Runs restic with the token, or with the backup key if the token was rotated since the last backup. */
     void run(UnaryOperator<ResticCommand> options, String... arguments) throws IOException, InterruptedException {
         if (!runIfOpened(options, arguments)) {

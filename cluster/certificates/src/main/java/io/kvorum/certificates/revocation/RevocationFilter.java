@@ -4,9 +4,11 @@ import io.kvorum.http.ClientConnection;
 import io.kvorum.http.Endpoint;
 import io.kvorum.http.Exchange;
 import io.kvorum.http.ForwardingExchange;
+import io.kvorum.http.client.ServerJson;
 import io.kvorum.model.SubjectName;
 import io.kvorum.pki.revocation.NodeBinding;
 import io.kvorum.pki.revocation.RevokedNodes;
+import io.kvorum.supervisor.NodeIdentities;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.HashSet;
@@ -76,6 +78,15 @@ final class RevocationFilter {
         String remote = exchange.remoteAddress();
         var client = new Client(remote.substring(0, Math.max(0, remote.lastIndexOf(':'))), chain.getFirst());
         Owner owner = remember(client);
+        if (exchange.path().equals(NodeIdentities.VALIDITY_PATH)
+                && !owner.node().isEmpty()) {
+            boolean isValid = isValid(client, owner);
+            ServerJson.respondWithText(
+                    exchange,
+                    isValid ? 200 : 410,
+                    isValid ? "the certificate is valid" : "the certificate has been revoked");
+            return;
+        }
         if (revoked.isEmpty() || isValid(client, owner)) {
             next.handle(exchange);
             return;

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Waits until a new host has found its cluster at the virtual IP, or is elected to create it. Used once, by the starting thread. */
 public final class SiteFormation {
@@ -31,6 +32,7 @@ public final class SiteFormation {
      * @param own the node's address, and the port of the broadcasts
      * @param site the API at the virtual IP
      * @param hasData tests whether a restore has put a datastore on this host
+     * @param backups is asked only while no cluster responds, and does not block
      */
     public record Config(
             FormationFile file,
@@ -38,7 +40,23 @@ public final class SiteFormation {
             int expected,
             InetSocketAddress own,
             URI site,
-            BooleanSupplier hasData) {}
+            BooleanSupplier hasData,
+            boolean isWitness,
+            Supplier<Finding> backups) {}
+
+    /**
+     * What this host has found in its backup targets.
+     *
+     * @param backup see {@link Vote#backup}
+     * @param awaited what it waits for, if it is undecided
+     */
+    public record Finding(long backup, String awaited) {
+        public static final Finding NOTHING = new Finding(Vote.NO_BACKUP, "");
+
+        public static Finding waitingFor(String awaited) {
+            return new Finding(Vote.UNDECIDED, awaited);
+        }
+    }
 
     private final Config config;
     private final Consumer<String> onWait;
@@ -58,7 +76,10 @@ public final class SiteFormation {
         this.onWait = onWait;
         this.key = new SiteKey(config.token().password());
         this.election = new FounderElection(
-                config.expected(), config.file().vote().orElseGet(() -> Vote.none(ServerToken.newPassword(), 0)));
+                config.expected(),
+                new FounderElection.Elector(
+                        config.isWitness(), config.file().role().isPresent()),
+                config.file().vote().orElseGet(() -> Vote.first(ServerToken.newPassword(), config.isWitness())));
     }
 
     /** Returns the token with the verified hash of the cluster's CA, or empty if this host starts its own datastore. There is no timeout. */
@@ -83,14 +104,12 @@ public final class SiteFormation {
                 Optional<String> ca = siteCa();
                 Optional<ServerToken> verified = ca.flatMap(this::verify);
                 if (verified.isPresent()) {
-                    config.file().write(Role.JOINER.name());
+                    if (!role.equals(Optional.of(Role.JOINER))) {
+                        config.file().write(Role.JOINER.name());
+                    }
                     return verified;
                 }
-                if (ca.isEmpty() && role.equals(Optional.of(Role.FOUNDER))) {
-                    break;
-                } else if (ca.isEmpty() && (role.isPresent() || config.token().caHash() != null)) {
-                    report("its cluster to respond at " + config.site());
-                } else if (ca.isEmpty() && isElected(segment, destination)) {
+                if (ca.isEmpty() && founds(role, segment, destination)) {
                     config.file().write(Role.FOUNDER.name());
                     break;
                 }
@@ -125,30 +144,55 @@ public final class SiteFormation {
         return Optional.empty();
     }
 
-    private boolean isElected(Segment segment, InetSocketAddress destination) throws IOException {
+    private boolean founds(Optional<Role> role, Segment segment, InetSocketAddress destination) throws IOException {
+        if (config.token().caHash() != null) {
+            report("its cluster to respond at " + config.site());
+            return false;
+        }
+        Finding finding = config.backups().get();
+        if (role.equals(Optional.of(Role.FOUNDER))) {
+            if (finding.backup() == Vote.UNDECIDED) {
+                report(finding.awaited());
+            }
+            return finding.backup() != Vote.UNDECIDED;
+        }
         Vote before = election.own();
-        if (election.step(elapsed())) {
+        if (election.step(finding.backup(), elapsed())) {
             return true;
         }
         Vote own = election.own();
-        if (!own.equals(before)) {
+        // The role stays, because the node's name depends on it. If a lost vote lets two hosts restore, the later one
+        // supersedes the other.
+        if (!own.equals(before) && role.isEmpty()) {
             config.file().write(own.text());
         }
-        String text = prefix() + own.text();
-        segment.send((text + " " + key.sign(text)).getBytes(StandardCharsets.US_ASCII), destination);
-        report(
-                !own.candidate().isEmpty() && !own.isFor(own)
-                        ? "another new host to create the cluster at " + config.site()
-                        : "a cluster at %s, or for %d new hosts with the same token and virtual IP; it sees %d, including itself. %s"
-                                .formatted(
-                                        config.site(),
-                                        config.expected(),
-                                        election.hosts(),
-                                        hearsOtherToken()
-                                                ? "The host " + otherTokenHost + " has another token"
-                                                : "The hosts need UDP port "
-                                                        + config.own().getPort()));
+        if (election.takesPart()) {
+            String text = prefix() + own.text();
+            segment.send((text + " " + key.sign(text)).getBytes(StandardCharsets.US_ASCII), destination);
+        }
+        report(finding.backup() == Vote.UNDECIDED ? finding.awaited() : awaitedHosts());
         return false;
+    }
+
+    private String awaitedHosts() {
+        Vote own = election.own();
+        if (!election.takesPart()) {
+            return "its cluster to respond at " + config.site();
+        }
+        if (election.first().backup() == Vote.UNDECIDED) {
+            return "another new host, which looks into its backup targets; see its console";
+        }
+        if (!own.candidate().isEmpty() && !own.isFor(own)) {
+            return "another new host to create the cluster at " + config.site();
+        }
+        return "a cluster at %s, or for %d new hosts with the same token and virtual IP; it sees %d, including itself. %s"
+                .formatted(
+                        config.site(),
+                        config.expected(),
+                        election.hosts(),
+                        hearsOtherToken()
+                                ? "The host " + otherTokenHost + " has another token"
+                                : "The hosts need UDP port " + config.own().getPort());
     }
 
     /** Sites on one segment may share a token. */

@@ -47,7 +47,10 @@ final class FounderElectionTest {
                     if (host.running == null && (!hasFaults || random.nextInt(30) == 0)) {
                         host.running = new FounderElection(
                                 3,
-                                host.stored != null ? host.stored : Vote.none(Long.toHexString(random.nextLong()), 0));
+                                new FounderElection.Elector(false, false),
+                                host.stored != null
+                                        ? host.stored
+                                        : Vote.first(Long.toHexString(random.nextLong()), false));
                         host.startTick = tick;
                     } else if (hasFaults && random.nextInt(25) == 0) {
                         host.running = null;
@@ -75,7 +78,7 @@ final class FounderElectionTest {
             Duration now = TICK.multipliedBy(tick - host.startTick);
             due.forEach(message -> host.running.hear(message.vote(), now));
             Vote before = host.running.own();
-            host.isFounder = host.running.step(now);
+            host.isFounder = host.running.step(Vote.NO_BACKUP, now);
             Vote own = host.running.own();
             host.stored = own.equals(before) ? host.stored : own;
             hosts.stream()
@@ -115,22 +118,24 @@ final class FounderElectionTest {
 
     @Test
     void recordedVotesDoNotElectAReplacement() {
-        var election = new FounderElection(3, Vote.none("01", 0));
+        var election = new FounderElection(3, new FounderElection.Elector(false, false), Vote.first("01", false));
         for (int second = 0; second < 30; second++) {
-            election.hear(new Vote("b", 0, "a", 0), Duration.ofSeconds(second));
-            election.hear(new Vote("c", 0, "a", 0), Duration.ofSeconds(second));
+            election.hear(new Vote("b", 0, "a", 0, Vote.NO_BACKUP), Duration.ofSeconds(second));
+            election.hear(new Vote("c", 0, "a", 0, Vote.NO_BACKUP), Duration.ofSeconds(second));
 
-            assertThat(election.step(Duration.ofSeconds(second))).isFalse();
+            assertThat(election.step(Vote.NO_BACKUP, Duration.ofSeconds(second)))
+                    .isFalse();
         }
     }
 
     @Test
     void aVoteForAFailedHostEnds() {
-        var election = new FounderElection(3, new Vote("b", 0, "a", 0));
+        var election = new FounderElection(
+                3, new FounderElection.Elector(false, false), new Vote("b", 0, "a", 0, Vote.NO_BACKUP));
 
-        election.step(FounderElection.VOTE_LIFETIME);
+        election.step(Vote.NO_BACKUP, FounderElection.VOTE_LIFETIME);
         assertThat(election.own().candidate()).isEqualTo("a");
-        election.step(FounderElection.VOTE_LIFETIME.plus(TICK));
+        election.step(Vote.NO_BACKUP, FounderElection.VOTE_LIFETIME.plus(TICK));
         assertThat(election.own().candidate()).isEmpty();
     }
 }

@@ -6,6 +6,8 @@ import io.kvorum.model.IpNetwork;
 import io.kvorum.mvcc.KeyValue;
 import io.kvorum.mvcc.storage.RecordCodec;
 import io.kvorum.mvcc.storage.RevisionKey;
+import io.kvorum.snapshot.EtcdBucket;
+import io.kvorum.snapshot.SnapshotFile;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,7 +39,7 @@ public final class RestoreReport {
               To start with an empty volume instead, delete the claim and its pod, and the Node if its host is lost.""";
 
     /** @param arguments the annotation with the node's flags */
-    private record Node(String name, String hostName, boolean isServer, String arguments) {}
+    private record Node(String name, String hostName, boolean isServer, String arguments, List<String> addresses) {}
 
     /** @param hostName empty if the volume does not select a node by name */
     private record Volume(String claim, String hostName, String path) {}
@@ -60,6 +62,18 @@ public final class RestoreReport {
         return report;
     }
 
+    /** Returns the addresses of the servers that have a Node in the snapshot. */
+    public static List<String> serverAddressesIn(Path snapshot) {
+        var report = new RestoreReport();
+        try (SnapshotFile file = SnapshotFile.open(snapshot)) {
+            file.scan(EtcdBucket.KEY, report::apply);
+        }
+        return report.nodes.values().stream()
+                .filter(Node::isServer)
+                .flatMap(node -> node.addresses().stream())
+                .toList();
+    }
+
     void apply(Bytes revision, Bytes record) {
         KeyValue item = RecordCodec.decode(record);
         String key = item.key().bytes().utf8();
@@ -70,7 +84,8 @@ public final class RestoreReport {
         }
         if (key.startsWith(StoredObject.NODES)) {
             String name = key.substring(StoredObject.NODES.length());
-            JsonNode metadata = StoredObject.decode(item.value()).path("metadata");
+            JsonNode node = StoredObject.decode(item.value());
+            JsonNode metadata = node.path("metadata");
             JsonNode labels = metadata.path("labels");
             nodes.put(
                     key,
@@ -80,7 +95,13 @@ public final class RestoreReport {
                             labels.has("node-role.kubernetes.io/control-plane"),
                             metadata.path("annotations")
                                     .path("k3s.io/node-args")
-                                    .asString("")));
+                                    .asString(""),
+                            node.at("/status/addresses")
+                                    .valueStream()
+                                    .filter(address ->
+                                            address.path("type").asString("").equals("InternalIP"))
+                                    .map(address -> address.path("address").asString(""))
+                                    .toList()));
         } else if (key.startsWith(VOLUMES)) {
             localVolume(StoredObject.decode(item.value())).ifPresent(volume -> volumes.put(key, volume));
         }

@@ -1,10 +1,13 @@
 package io.kvorum.snapshots.restore;
 
 import io.kvorum.pki.BootstrapCipher;
+import io.kvorum.pki.ServerToken;
 import io.kvorum.snapshot.catalogue.Inspection;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The result of decrypting a snapshot's bootstrap data (the cluster's CAs and keys) with a token. */
 public sealed interface SnapshotBootstrapData {
@@ -14,6 +17,15 @@ public sealed interface SnapshotBootstrapData {
      * @param document the files, in K3s's format
      */
     record Opened(String document) implements SnapshotBootstrapData {
+        /** Returns the hash of the server CA, as in a token. */
+        public String caHash() {
+            String encoded = JsonMapper.shared()
+                    .readTree(document)
+                    .at("/ServerCA/Content")
+                    .asString("");
+            return ServerToken.hash(new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8));
+        }
+
         @Override
         public String toString() {
             return "authorities";

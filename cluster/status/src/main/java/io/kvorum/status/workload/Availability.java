@@ -1,5 +1,6 @@
 package io.kvorum.status.workload;
 
+import io.kvorum.model.Sha256;
 import io.kvorum.status.workload.WorkloadObjects.NodeReadiness;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,9 +16,14 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a workload has an available pod. A pod's stored status is outdated if its node cannot update it. Immutable.
  *
  * @param waitingPods the pods that wait for the quorum, as {@code NAMESPACE/NAME}
+ * @param restartingNode the node whose process a rollout restarts, and whose pods keep running; empty for none
  */
 public record Availability(
-        WorkloadObjects objects, Set<String> unreachableServers, Set<String> waitingPods, Instant now) {
+        WorkloadObjects objects,
+        Set<String> unreachableServers,
+        Set<String> waitingPods,
+        String restartingNode,
+        Instant now) {
     /** The age of a timestamp that is missing or lies in the future. It is long, so that a wrong clock hides no outage. */
     private static final Duration UNKNOWN_AGE = Duration.ofDays(365);
 
@@ -30,6 +36,21 @@ public record Availability(
      * @param isDetectedLate true if it became known only when a node's lease expired
      */
     record Outage(String cause, Duration age, boolean isDetectedLate) {}
+
+    public Availability(WorkloadObjects objects, Set<String> unreachableServers, Set<String> waitingPods, Instant now) {
+        this(objects, unreachableServers, waitingPods, "", now);
+    }
+
+    /** Omits the workloads whose specification is unknown. */
+    public List<WorkloadVersion> versions() {
+        return objects.workloads().stream()
+                .filter(workload -> workload.generation() > 0)
+                .map(workload -> new WorkloadVersion(
+                        workload.name().path(),
+                        Sha256.hex(workload.id() + " " + workload.generation()).substring(0, 12),
+                        outage(workload).isEmpty()))
+                .toList();
+    }
 
     public List<Replicas> replicas() {
         return objects.workloads().stream().map(this::replicas).toList();
@@ -98,6 +119,12 @@ public record Availability(
                     age(objects.lastHeartbeat(pod.node())),
                     false));
         }
+        if (!restartingNode.isEmpty()
+                && pod.node().equals(restartingNode)
+                && !pod.isFinished()
+                && !isUnreadySinceBeforeRestart(pod)) {
+            return Optional.empty();
+        }
         Optional<Outage> ofNode = pod.node().isEmpty() ? Optional.empty() : nodeOutage(pod);
         if (ofNode.isPresent() || pod.reason().isEmpty()) {
             return ofNode.map(outage -> startingNoLaterThan(outage, pod.unreadySince()));
@@ -108,6 +135,11 @@ public record Availability(
                 .map(loss -> "needs " + loss)
                 .orElse("is in state " + pod.reason());
         return Optional.of(new Outage("pod " + pod.name() + " " + cause, age(pod.unreadySince()), false));
+    }
+
+    private boolean isUnreadySinceBeforeRestart(PodSummary pod) {
+        return !pod.reason().isEmpty()
+                && age(pod.unreadySince()).compareTo(age(objects.lastHeartbeat(pod.node()))) >= 0;
     }
 
     private Optional<Outage> nodeOutage(PodSummary pod) {

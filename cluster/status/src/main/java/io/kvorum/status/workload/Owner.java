@@ -44,6 +44,6 @@ record Owner(String id, WorkloadName name, boolean isListed) {
 
     /** Returns the workload of a controller whose object is not read. */
     Workload workload(int desired, @Nullable Instant created) {
-        return new Workload(id, name, null, desired, created, null);
+        return new Workload(id, name, null, desired, created, null, 0);
     }
 }

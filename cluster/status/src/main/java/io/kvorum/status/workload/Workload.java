@@ -15,6 +15,7 @@ import tools.jackson.databind.JsonNode;
  * @param parent a ReplicaSet's controller, if it has one
  * @param desired the number of pods that it should have
  * @param belowMinimumSince the time at which a Deployment's Available condition became false
+ * @param generation of its specification; 0 if it is unknown
  */
 record Workload(
         String id,
@@ -22,7 +23,8 @@ record Workload(
         @Nullable Owner parent,
         int desired,
         @Nullable Instant created,
-        @Nullable Instant belowMinimumSince) {
+        @Nullable Instant belowMinimumSince,
+        long generation) {
     static Workload of(String kind, JsonNode object) {
         JsonNode metadata = object.path("metadata");
         JsonNode available = ObjectFields.condition(object, "Available");
@@ -32,7 +34,8 @@ record Workload(
                 kind.equals("ReplicaSet") ? Owner.of(object) : null,
                 metadata.hasNonNull("deletionTimestamp") || isBuiltInDns(object) ? 0 : desired(kind, object),
                 time(metadata.path("creationTimestamp")),
-                text(available.path("status")).equals("False") ? time(available.path("lastTransitionTime")) : null);
+                text(available.path("status")).equals("False") ? time(available.path("lastTransitionTime")) : null,
+                metadata.path("generation").asLong(0));
     }
 
     Workload plus(Workload part) {
@@ -42,7 +45,8 @@ record Workload(
                 parent,
                 Math.clamp((long) desired + part.desired, 0, Integer.MAX_VALUE),
                 created,
-                belowMinimumSince);
+                belowMinimumSince,
+                generation);
     }
 
     /** See {@link BuiltInDns#isPlaceholder}. A DNS failure is reported for its node. */

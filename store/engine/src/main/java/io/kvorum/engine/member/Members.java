@@ -182,6 +182,15 @@ public final class Members {
         return id.equals(log.self()) || ClusterVersion.ofMember(log, id).isPresent();
     }
 
+    /** Lists a learner as a voter from now on. Any leader completes the promotion. */
+    public void promoteAutomatically(MemberId id) {
+        ClusterMember member = member(id);
+        proposer.propose(
+                new Command.DescribeMember(
+                        new MemberRecord(id.value(), member.name(), member.peerUrls(), member.clientUrls(), true)),
+                null);
+    }
+
     /** Promotes a learner to a voter. */
     public void promote(MemberId id) {
         ClusterMember member = member(id);

@@ -15,6 +15,8 @@ import io.kvorum.raft.ReplicatedLog;
 import io.kvorum.store.Fence;
 import io.kvorum.store.StoreException;
 import java.time.InstantSource;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,8 @@ public final class Proposer {
     private final InstantSource clock;
     private final Parts parts;
     private final LongAdder failures = new LongAdder();
+
+    private volatile CountDownLatch permission = new CountDownLatch(0);
 
     public Proposer(EngineConfig config, ReplicatedLog log, InstantSource clock, Parts parts) {
         this.config = config;
@@ -53,6 +57,25 @@ public final class Proposer {
         }
     }
 
+    /** Proposes nothing until the latch opens. */
+    public void holdUntil(CountDownLatch latch) {
+        permission = latch;
+    }
+
+    public void stop(String reason) {
+        parts.health().stop(reason);
+    }
+
+    private void awaitPermission() throws InterruptedException {
+        CountDownLatch latch = permission;
+        if (latch.getCount() > 0
+                && (log.leadership().leader() == null
+                        || !latch.await(config.requestDeadline().toNanos(), TimeUnit.NANOSECONDS))) {
+            parts.health().rejectReadsIfStopped();
+            throw failed(new StoreException.NoQuorum(parts.quorum().lost()));
+        }
+    }
+
     /** The number of proposals that the log did not commit, or whose outcome is unknown. */
     public long failures() {
         return failures.sum();
@@ -64,7 +87,8 @@ public final class Proposer {
     }
 
     /** Returns a waiter, which the caller must close once it has the result. */
-    private Waiters.Waiter enter(Command command, @Nullable Fence fence) {
+    private Waiters.Waiter enter(Command command, @Nullable Fence fence) throws InterruptedException {
+        awaitPermission();
         try {
             parts.health().rejectWritesUnlessServing();
         } catch (StoreException e) {

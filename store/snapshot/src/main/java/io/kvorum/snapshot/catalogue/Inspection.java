@@ -11,6 +11,7 @@ import io.kvorum.snapshot.bbolt.SnapshotDamaged;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -43,7 +44,9 @@ public record Inspection(
     /** The label for kinds beyond the limit. */
     private static final String OTHER_KINDS = "other kinds";
 
-    private static final Bytes SYSTEM_NAMESPACE = Bytes.utf8("/registry/namespaces/kube-system");
+    public static final String SYSTEM_NAMESPACE = "/registry/namespaces/kube-system";
+
+    private static final Bytes SYSTEM_NAMESPACE_KEY = Bytes.utf8(SYSTEM_NAMESPACE);
     /** Matches the UID in both JSON and protobuf; a Namespace object contains no other UUID. */
     private static final Pattern UID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
@@ -66,6 +69,11 @@ public record Inspection(
         try (SnapshotFile snapshot = SnapshotFile.open(file)) {
             return of(snapshot);
         }
+    }
+
+    /** Returns the UID of a stored Namespace; empty if it is encrypted. */
+    public static Optional<String> uidOf(Bytes namespace) {
+        return Optional.of(UID.matcher(namespace.utf8())).filter(Matcher::find).map(Matcher::group);
     }
 
     static Inspection of(SnapshotFile snapshot) {
@@ -109,9 +117,8 @@ public record Inspection(
 
         void add(RevisionKey at, boolean isDeletion, KeyValue record) {
             Bytes key = record.key().bytes();
-            if (!isDeletion && key.equals(SYSTEM_NAMESPACE)) {
-                Matcher uid = UID.matcher(record.value().utf8());
-                clusterUid = uid.find() ? uid.group() : clusterUid;
+            if (!isDeletion && key.equals(SYSTEM_NAMESPACE_KEY)) {
+                clusterUid = uidOf(record.value()).orElse(clusterUid);
             }
             if (key.startsWith(BOOTSTRAP)) {
                 seal(key.slice(BOOTSTRAP.length(), key.length()).utf8(), isDeletion, record.value());

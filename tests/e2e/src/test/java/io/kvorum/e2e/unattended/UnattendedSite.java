@@ -124,20 +124,25 @@ public final class UnattendedSite {
 
     /** Sends five requests a second to the application during the action, and returns their failures. */
     List<String> failuresDuring(Runnable action) {
+        return failuresDuring("/", action);
+    }
+
+    List<String> failuresDuring(String path, Runnable action) {
         List<String> failures = new CopyOnWriteArrayList<>();
         try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
             var _ = timer.scheduleWithFixedDelay(
-                    () -> request().ifPresent(failures::add), 0, 200, TimeUnit.MILLISECONDS);
+                    () -> request(path).ifPresent(failures::add), 0, 200, TimeUnit.MILLISECONDS);
             action.run();
         }
         return failures;
     }
 
-    private Optional<String> request() {
+    private Optional<String> request(String path) {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(virtualIp, 8080), 5000);
             socket.setSoTimeout(5000);
-            socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            socket.getOutputStream()
+                    .write("GET %s HTTP/1.0\r\n\r\n".formatted(path).getBytes(StandardCharsets.US_ASCII));
             return Optional.of(new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
                     .filter(response -> !response.contains("200 OK"));
         } catch (IOException e) {

@@ -314,10 +314,7 @@ final class UnattendedSiteTest {
 
         assertThat(site.failuresDuring(() -> {
                     site.lab.powerOn("h3");
-                    site.await(
-                            "h3",
-                            "journalctl -b -u k3s | grep -c 'Main process exited' | sed 's/^[3-9]/several/'",
-                            "several");
+                    site.await("h3", "systemctl status k3s", "takes the place of a server that fails");
                 }))
                 .isEmpty();
         System.out.println(hosts.journal("h3"));

@@ -1,0 +1,102 @@
+package io.kvorum.membership;
+
+import io.kvorum.http.client.ServerJson;
+import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.pki.ServerToken;
+import io.kvorum.supervisor.MemberList;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Keeps a host outside its cluster until that has a seat for it. Used by the starting thread. */
+public final class SpareWait {
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    private final ReplacementPolicy policy;
+    private final boolean wasRemoved;
+    private final Runnable onSpare;
+    private final Consumer<String> onWait;
+
+    private boolean isSpare;
+
+    /** The state of the cluster. */
+    private enum Answer {
+        FREE,
+        TAKEN,
+        REFUSED,
+        NONE
+    }
+
+    /**
+     * @param onSpare runs once, when it is clear that the host does not join at once
+     * @param onWait receives the host's state, repeatedly
+     */
+    public SpareWait(ReplacementPolicy policy, boolean wasRemoved, Runnable onSpare, Consumer<String> onWait) {
+        this.onSpare = onSpare;
+        this.policy = policy;
+        this.wasRemoved = wasRemoved;
+        this.onWait = onWait;
+    }
+
+    private void becomeSpare() {
+        if (!isSpare) {
+            isSpare = true;
+            onSpare.run();
+        }
+    }
+
+    /** Returns true when the host should join, and false after a pause if no server responds. There is no timeout. */
+    public boolean await(JoinSettings settings, String node) throws InterruptedException {
+        if (wasRemoved) {
+            becomeSpare();
+        }
+        long takenNanos = System.nanoTime();
+        while (true) {
+            Answer answer = ask(settings, node);
+            if (answer != Answer.FREE) {
+                takenNanos = System.nanoTime();
+            } else if (!isSpare
+                    || System.nanoTime() - takenNanos
+                            >= policy.delayOfSpare(wasRemoved).toNanos()) {
+                return true;
+            } else {
+                onWait.accept("this host is a spare, and joins shortly if the site still lacks a server");
+            }
+            Thread.sleep(isSpare ? INTERVAL : INTERVAL.dividedBy(10));
+            if (answer == Answer.NONE) {
+                return false;
+            }
+        }
+    }
+
+    private Answer ask(JoinSettings settings, String node) {
+        String path = "%s?node=%s&witness=%b"
+                .formatted(MemberList.SEAT_PATH, node, settings.critical().equals(JoinSettings.OF_WITNESS));
+        String refusal = "";
+        for (Map.Entry<URI, ServerToken> server : ServerJoin.tokens(settings).entrySet()) {
+            try {
+                var _ = TrustedCluster.find(server.getKey(), server.getValue())
+                        .client()
+                        .get(path, ServerJson.Message.class);
+                return Answer.FREE;
+            } catch (ServerRequestFailed e) {
+                if (e.status() == MemberList.SPARE_STATUS) {
+                    becomeSpare();
+                    onWait.accept(
+                            "this host is a spare. It takes the place of a server that fails, and may be on or off until then");
+                    return Answer.TAKEN;
+                }
+                if (e.status() == 404 || (e.isPermanent() && !isSpare)) { // The join decides, or reports the error.
+                    return Answer.FREE;
+                }
+                refusal = e.isRejection() && refusal.isEmpty() ? e.reason() : refusal;
+            }
+        }
+        onWait.accept("%s for its cluster: %s"
+                .formatted(
+                        isSpare ? "this host is a spare, and waits" : "waiting",
+                        refusal.isEmpty() ? "no server responds" : refusal));
+        return refusal.isEmpty() ? Answer.NONE : Answer.REFUSED;
+    }
+}

@@ -1,0 +1,198 @@
+package io.kvorum.membership.succession;
+
+import io.kvorum.engine.EmbeddedStore;
+import io.kvorum.http.client.ServerClient;
+import io.kvorum.http.client.ServerJson;
+import io.kvorum.http.client.ServerRequest;
+import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.membership.ClusterMembership;
+import io.kvorum.membership.MemberIdentity;
+import io.kvorum.model.UrlHost;
+import io.kvorum.model.task.BackgroundTask;
+import io.kvorum.model.task.BoundedCall;
+import io.kvorum.pki.ServerTokenFile;
+import io.kvorum.store.StoreException;
+import io.kvorum.supervisor.Route;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves this server's {@link Standing}, and asks for that of each host that may know more: at the address of a member that does not
+ * respond, or a stranger that has announced itself. This server proposes no write before it has asked once. Thread-safe.
+ */
+public final class SuccessionWatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SuccessionWatch.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+    private static final Duration LEADER_POLL = Duration.ofMillis(50);
+    private static final Duration MEMBER_LIMIT = Duration.ofMillis(300);
+    private static final Duration REQUEST_LIMIT = Duration.ofSeconds(4);
+    private static final int MAX_STRANGERS = 16;
+
+    /**
+     * This server.
+     *
+     * @param origin reads {@link Standing#origin}
+     * @param siteUrls the addresses at which the site responds whichever hosts it has
+     */
+    public record Server(
+            Path directory,
+            MemberIdentity member,
+            int apiPort,
+            List<String> virtualIps,
+            List<URI> siteUrls,
+            Supplier<String> origin,
+            SSLContext tls) {}
+
+    private final EmbeddedStore store;
+    private final Server server;
+    private final Consumer<Departure.Cause> onDeparture;
+    private final CountDownLatch hasAsked = new CountDownLatch(1);
+    private final Set<URI> strangers = ConcurrentHashMap.newKeySet();
+    private final BackgroundTask task;
+
+    /** Used only by the task. */
+    private long askedNanos = System.nanoTime();
+
+    /** @param onDeparture is called when the departure is recorded, and must not block */
+    public SuccessionWatch(EmbeddedStore store, Server server, Consumer<Departure.Cause> onDeparture) {
+        this.store = store;
+        this.server = server;
+        this.onDeparture = onDeparture;
+        this.task = BackgroundTask.named("succession-watch")
+                .every(() -> hasAsked.getCount() > 0 ? LEADER_POLL : INTERVAL)
+                .backoff(LEADER_POLL, INTERVAL)
+                .expecting(StoreException.class)
+                .uninterruptible()
+                .build(this::check);
+    }
+
+    /** Call it once the member is a voter, and before it has clients. */
+    public void start() {
+        store.maintenance().holdWritesUntil(hasAsked);
+        task.start();
+    }
+
+    /** Notes a host with this site's keys that is not a member. Does not block. */
+    public void heardStranger(InetSocketAddress address) {
+        if (strangers.size() < MAX_STRANGERS
+                && strangers.add(urlOf(UrlHost.of(address.getAddress().getHostAddress())))) {
+            task.wake();
+        }
+    }
+
+    public Route route() {
+        return Route.of(
+                Standing.PATH,
+                List.of("GET"),
+                Route.Access.SERVERS_AND_ADMINISTRATORS,
+                exchange -> ServerJson.respond(
+                        exchange, 200, standing(confirmedMembers()).signed(password())));
+    }
+
+    private List<String> confirmedMembers() {
+        try {
+            store.readBarrier(REQUEST_LIMIT.dividedBy(2));
+            return store.members().all().stream()
+                    .map(member -> member.id().toString())
+                    .toList();
+        } catch (StoreException _) {
+            return List.of();
+        }
+    }
+
+    private Standing standing(List<String> members) {
+        return new Standing(
+                server.origin().get(),
+                Long.toHexString(server.member().clusterId()),
+                Generation.in(store).peek(),
+                server.virtualIps(),
+                members);
+    }
+
+    private String password() {
+        return ServerTokenFile.read(server.directory()).orElseThrow().password();
+    }
+
+    /** Only a round that begins with a leader permits writes, because the network may not have worked before. */
+    private void check() {
+        boolean hasLeader = store.leadership().leader() != null;
+        if (!hasLeader && strangers.isEmpty() && System.nanoTime() - askedNanos < INTERVAL.toNanos()) {
+            return;
+        }
+        Map<URI, BoundedCall<Standing.Signed>> calls = new LinkedHashMap<>();
+        candidates(hasLeader).forEach(url -> calls.put(url, BoundedCall.start(REQUEST_LIMIT, () -> ask(url))));
+        calls.forEach((url, call) -> call.within(REQUEST_LIMIT)
+                .flatMap(signed -> signed.verify(password()))
+                .ifPresent(other -> judge(url, other)));
+        strangers.removeAll(calls.keySet());
+        askedNanos = System.nanoTime();
+        if (hasLeader) {
+            hasAsked.countDown();
+        }
+    }
+
+    private Set<URI> candidates(boolean hasLeader) {
+        Map<URI, BoundedCall<Boolean>> members = new LinkedHashMap<>();
+        store.members().all().stream()
+                .filter(member -> !member.id().equals(server.member().id()))
+                .forEach(member -> members.put(
+                        urlOf(ClusterMembership.host(member)),
+                        BoundedCall.start(MEMBER_LIMIT, () -> store.members().responds(member.id()))));
+        members.values().removeIf(call -> call.within(MEMBER_LIMIT).orElse(false));
+        Set<URI> urls = new LinkedHashSet<>(strangers);
+        urls.addAll(members.keySet());
+        if (!hasLeader || !members.isEmpty()) {
+            urls.addAll(server.siteUrls());
+        }
+        return urls;
+    }
+
+    private URI urlOf(String host) {
+        return URI.create("https://" + host + ":" + server.apiPort());
+    }
+
+    private Standing.Signed ask(URI url) throws ServerRequestFailed {
+        return new ServerClient(url, server.tls())
+                .send(ServerRequest.get(Standing.PATH)
+                        .connectingWithin(MEMBER_LIMIT, REQUEST_LIMIT)
+                        .within(REQUEST_LIMIT))
+                .read(Standing.Signed.class);
+    }
+
+    private void judge(URI url, Standing other) {
+        switch (standing(List.of()).judge(server.member().id(), other)) {
+            case NONE -> {}
+            case SUPERSEDED ->
+                depart(Departure.Cause.SUPERSEDED, url, "a reset or a restore has superseded this server's cluster");
+            case REMOVED -> depart(Departure.Cause.REMOVED, url, "this member was removed from its cluster");
+        }
+    }
+
+    private void depart(Departure.Cause cause, URI source, String reason) {
+        LOG.atWarn().addKeyValue("reason", reason).addKeyValue("server", source).log("this server stops serving");
+        Departure.record(server.directory(), cause, source.toString());
+        onDeparture.accept(cause);
+        store.maintenance().stopServing(reason);
+        task.cancel();
+    }
+
+    @Override
+    public void close() {
+        task.cancel();
+        hasAsked.countDown();
+    }
+}
