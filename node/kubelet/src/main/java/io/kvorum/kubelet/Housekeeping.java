@@ -162,7 +162,7 @@ final class Housekeeping implements AutoCloseable {
 
     private void enforceLimits(Pod pod) {
         cgroups.boundMemoryVolumes(pod);
-        if (OomKills.hasExhaustedNode(pod, clock.instant().minus(Duration.ofMinutes(1)))) {
+        if (OomKills.hasExhaustedNode(pod, clock.instant())) {
             stopped.add(ObjectKey.of(pod), EvictionSignal.MEMORY.resource());
         }
         if (cgroups.leaksProcesses(pod)) {

@@ -1,5 +1,7 @@
 package io.kvorum.kubelet.eviction;
 
+import java.time.Duration;
+
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.kubelet.desired.PodResources;
@@ -9,10 +11,14 @@ import java.util.stream.Stream;
 
 /** Finds the pods whose memory grew faster than eviction reacts. Stateless. */
 public final class OomKills {
+    /** A host that is out of memory can take minutes to publish the kill. */
+    private static final Duration RECENT = Duration.ofMinutes(10);
+
     private OomKills() {}
 
-    /** Returns true if the kernel has killed a container without a memory limit since that time. */
-    public static boolean hasExhaustedNode(Pod pod, Instant since) {
+    /** Returns true if the kernel has recently killed a container without a memory limit. */
+    public static boolean hasExhaustedNode(Pod pod, Instant now) {
+ Instant since = now.minus(RECENT);
         return pod.getStatus() != null
                 && Stream.concat(
                                 pod.getStatus().getInitContainerStatuses().stream(),
