@@ -43,14 +43,13 @@ public final class MemberEndpoints {
     }
 
     private void seat(Exchange exchange) throws IOException {
+        String node = exchange.query().first("node").orElse("");
+        boolean isWitness = exchange.query().first("witness").orElse("").equals("true");
         try {
-            members.requireSeat(
-                    exchange.query().first("node").orElse(""),
-                    exchange.query().first("witness").orElse("").equals("true"));
+            ServerJson.respond(exchange, 200, new MemberList.Offer(members.isSeatVacant(node, isWitness)));
         } catch (JoinRejected e) {
             throw e.response();
         }
-        ServerJson.respondWithText(exchange, 200, "a seat is free");
     }
 
     private static MemberList.JoinRequest body(Exchange exchange) throws IOException {

@@ -22,6 +22,9 @@ public record MemberList(@JsonProperty("clusterID") String clusterId, List<Membe
     /** The HTTP status for a server that must wait as a spare. */
     public static final int SPARE_STATUS = 412;
 
+    /** The response to {@link #SEAT_PATH} for a server that would be admitted. */
+    public record Offer(boolean vacant) {}
+
     /** @param name empty while the member is joining */
     public record Member(
             @JsonProperty("ID") @Nullable BigInteger id,

@@ -30,8 +30,12 @@ public interface StoreMembers {
      */
     List<StoreMember> join(String nodeName, StoreMember newcomer);
 
-    /** @throws JoinRejected unless a new server of this node would be admitted now */
-    void requireSeat(String nodeName, boolean isWitness);
+    /**
+     * Returns false if a new server of this node would replace a member.
+     *
+     * @throws JoinRejected unless it would be admitted now
+     */
+    boolean isSeatVacant(String nodeName, boolean isWitness);
 
     /** Thrown when a server's join is rejected. */
     final class JoinRejected extends RuntimeException {

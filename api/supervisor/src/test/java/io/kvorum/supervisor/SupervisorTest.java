@@ -137,7 +137,9 @@ class SupervisorTest {
 
     private final class Members implements StoreMembers {
         @Override
-        public void requireSeat(String nodeName, boolean isWitness) {}
+        public boolean isSeatVacant(String nodeName, boolean isWitness) {
+            return true;
+        }
 
         @Override
         public String clusterId() {

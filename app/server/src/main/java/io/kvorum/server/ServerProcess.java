@@ -123,7 +123,9 @@ public final class ServerProcess implements RunningNode {
         boolean isRemoved = reason == FinalStop.Reason.REMOVED;
         Departure.record(
                 config.serverDirectory(), isRemoved ? Departure.Cause.REMOVED : Departure.Cause.NOT_NEEDED, "");
-        boolean becomesSpare = !isRemoved || config.site().expectedServers() > 0;
+        // On a full disk, the next start would not know of the departure.
+        boolean becomesSpare = (!isRemoved || config.site().expectedServers() > 0)
+                && Departure.read(config.serverDirectory()).isPresent();
         if (becomesSpare) {
             context.restart().accept("this server is no longer a member, and becomes a spare");
         }

@@ -115,6 +115,7 @@ public enum NodeFile {
     ETCD_VOTED("server/db/etcd/has-voted", DATASTORE, NONE, CREATED, FAILS),
     ETCD_MEMBER("server/db/etcd/member", DATASTORE, OWN_FORMAT, REJOINS_OR_STOPS, CONTINUES),
     RAFT_LOG("server/db/etcd/member/wal", DATASTORE, OWN_FORMAT, REJOINS_OR_STOPS, CONTINUES),
+    ETCD_SELF_RESTORED("server/db/etcd/self-restored", DATASTORE, NONE, NORMAL, CONTINUES),
     REPLACED_CLUSTER("server/db/replaced-cluster", DATASTORE, NONE, NORMAL, CONTINUES),
     DISK_RESERVE("server/db/reserve", DATASTORE, NONE, CREATED, CONTINUES),
     RESET_FLAG("server/db/reset-flag", DATASTORE, NONE, NORMAL, FAILS),

@@ -61,7 +61,7 @@ record Neighbours(BackupContext context, BackupTarget target) {
         String backup = catalogue.backups().stream()
                 .filter(each -> !each.cluster().equals(cluster)
                         && each.sequence() >= previous
-                        && !predecessors.includes(SiteIdentity.tagOf(each)))
+                        && !predecessors.isGivenUp(SiteIdentity.tagOf(each)))
                 .map(BackupManifest::name)
                 .findFirst()
                 .orElse("");
@@ -86,13 +86,16 @@ record Neighbours(BackupContext context, BackupTarget target) {
     }
 
     private void observe(SummaryFiles summaries) {
+        var predecessors = new Predecessors(context, target);
+        predecessors.observe(summaries);
         change(seen -> {
             Map<String, Instant> sites = new TreeMap<>(seen.sites());
             sites.values().removeIf(time -> !isRecent(time));
-            Predecessors predecessors = new Predecessors(context, target);
+
             for (SummaryFiles.Entry entry : summaries.ofOthers()) {
                 SiteSummary other = entry.summary();
-                if (predecessors.includes(entry.cluster())) {
+                if (predecessors.isGivenUp(entry.cluster())) {
+                    sites.remove(other.site());
                     continue;
                 }
                 Instant time = other.time();

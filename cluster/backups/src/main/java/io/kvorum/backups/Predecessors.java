@@ -14,6 +14,7 @@ import io.kvorum.restic.RepositoryFiles;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The earlier clusters of this site that have left backups in one target, and from which this cluster was not restored. Thread-safe. */
@@ -21,8 +22,18 @@ record Predecessors(BackupContext context, BackupTarget target) {
     private static final int MAX_CLUSTERS = 5;
     private static final int MAX_KEYS = 200;
 
-    /** @param backup the name of its newest one */
-    record Cluster(String tag, String backup, Instant time) {}
+    /**
+     * @param backup the name of its newest one
+     * @param summary the time of its summary when that was first seen; the epoch until then
+     * @param hasRunSince true if it has written another summary, and so is a neighbour
+     */
+    record Cluster(String tag, String backup, Instant time, Instant summary, boolean hasRunSince) {
+        Cluster seenWith(Instant latest) {
+            return summary.equals(Instant.EPOCH)
+                    ? new Cluster(tag, backup, time, latest, false)
+                    : new Cluster(tag, backup, time, summary, hasRunSince || latest.isAfter(summary));
+        }
+    }
 
     /** @param keys the names of the repository's key files at the last look. Each cluster adds its own. */
     record Seen(List<Cluster> clusters, List<String> keys) {}
@@ -33,7 +44,7 @@ record Predecessors(BackupContext context, BackupTarget target) {
                 .map(cluster -> ProblemKind.SITE_NOT_RESTORED.of(
                         cluster.tag(),
                         ("%s has backups of the earlier cluster %s of this site, up to %s, and this cluster lacks its data. To restore it,"
-                                        + " stop all servers and run: k3s backup restore %s --backup-target %1$s --cluster-reset")
+                                        + " stop this server, uninstall the others, and run: k3s backup restore %s --backup-target %1$s --cluster-reset")
                                 .formatted(target, cluster.tag(), cluster.time(), cluster.backup())))
                 .toList();
     }
@@ -42,22 +53,32 @@ record Predecessors(BackupContext context, BackupTarget target) {
         return target.isPeers()
                 ? List.of()
                 : record().peek().clusters().stream()
-                        .filter(cluster -> !context.settings().site().ignores(cluster.tag()))
+                        .filter(cluster -> !cluster.hasRunSince()
+                                && !context.settings().site().ignores(cluster.tag()))
                         .toList();
     }
 
-    /** Also returns true for a cluster that is given up. */
-    boolean includes(String tag) {
-        return record().peek().clusters().stream()
-                        .anyMatch(cluster -> cluster.tag().equals(tag))
-                || context.settings().site().ignored().contains(tag);
+    boolean isGivenUp(String tag) {
+        return context.settings().site().ignores(tag)
+                && record().peek().clusters().stream()
+                        .anyMatch(cluster -> cluster.tag().equals(tag) && !cluster.hasRunSince());
+    }
+
+    void observe(SummaryFiles summaries) {
+        UnaryOperator<Seen> change = seen -> new Seen(
+                seen.clusters().stream()
+                        .map(cluster -> cluster.seenWith(summaries.newestOf(List.of(cluster.tag()))))
+                        .toList(),
+                seen.keys());
+        Seen seen = record().peek();
+        if (!change.apply(seen).equals(seen)) {
+            record().update(change);
+        }
     }
 
     /** Returns true if this cluster must not replace a summary that has this tag, or none. */
     boolean protectsSummaryOf(String tag) {
-        return tag.isEmpty()
-                ? !open().isEmpty()
-                : !(includes(tag) && context.settings().site().ignores(tag));
+        return tag.isEmpty() ? !open().isEmpty() : !isGivenUp(tag);
     }
 
     /** Reads the backups only if the target has a key that is new to this cluster. */
@@ -101,7 +122,15 @@ record Predecessors(BackupContext context, BackupTarget target) {
         List<Cluster> clusters = new SiteIdentity(context.settings().site().name(), List.of())
                 .predecessors(catalogue.backups(), context.server().clusterId()).stream()
                         .limit(MAX_CLUSTERS)
-                        .map(backup -> new Cluster(SiteIdentity.tagOf(backup), backup.name(), backup.time()))
+                        .map(backup -> record().peek().clusters().stream()
+                                .filter(known -> known.backup().equals(backup.name()))
+                                .findFirst()
+                                .orElse(new Cluster(
+                                        SiteIdentity.tagOf(backup),
+                                        backup.name(),
+                                        backup.time(),
+                                        Instant.EPOCH,
+                                        false)))
                         .toList();
         if (!clusters.equals(record().peek().clusters())
                 && (!clusters.isEmpty() || catalogue.problems().isEmpty())) {

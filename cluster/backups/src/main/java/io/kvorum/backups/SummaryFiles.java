@@ -60,10 +60,10 @@ record SummaryFiles(String cluster, List<Entry> entries) {
                 .toList();
     }
 
-    /** Returns the time of the newest summary that this cluster may have written; the epoch if there is none. */
-    Instant newestOf(String tag) {
+    /** Returns the time of the newest summary with one of these tags; the epoch if there is none. */
+    Instant newestOf(List<String> tags) {
         return entries.stream()
-                .filter(entry -> List.of("", tag).contains(entry.cluster()))
+                .filter(entry -> tags.contains(entry.cluster()))
                 .flatMap(entry -> Stream.ofNullable(entry.summary().time()))
                 .max(Comparator.naturalOrder())
                 .orElse(Instant.EPOCH);

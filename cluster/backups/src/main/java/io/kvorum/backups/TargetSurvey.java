@@ -127,7 +127,7 @@ public final class TargetSurvey {
                 && !NETWORK_FILE_SYSTEM
                         .matcher(Files.getFileStore(Path.of(target.text())).type())
                         .matches();
-        if (!isAttached && !isQuiet(summaries.newestOf(tag))) {
+        if (!isAttached && !isQuiet(summaries.newestOf(List.of("", tag)))) {
             return doubt("%d minutes in which the cluster %s does not write to %s, because it may run elsewhere"
                     .formatted(QUIET_PERIOD.toMinutes(), tag, target));
         }

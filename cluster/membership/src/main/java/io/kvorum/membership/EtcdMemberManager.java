@@ -131,9 +131,9 @@ public final class EtcdMemberManager implements StoreMembers {
     }
 
     @Override
-    public void requireSeat(String nodeName, boolean isWitness) {
+    public boolean isSeatVacant(String nodeName, boolean isWitness) {
         try {
-            seats.requireSeat(nodeName, isWitness);
+            return seats.requireSeat(nodeName, isWitness) == ReplacementPolicy.Opening.VACANT;
         } catch (StoreException e) {
             throw new JoinRejected("it has no quorum", false);
         }

@@ -1,9 +1,12 @@
 package io.kvorum.membership;
 
+import io.kvorum.pki.ServerToken;
+import io.kvorum.pki.ServerTokenFile;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +34,21 @@ public record JoinSettings(
         critical = Collections.unmodifiableSortedMap(new TreeMap<>(critical));
     }
 
-    /** Returns the settings for the last known servers only. */
+    /** Returns the settings for the last known servers only. The CA on disk verifies them, also if the token has been rotated since. */
     public JoinSettings withoutServer() {
-        return new JoinSettings(directory, null, null, agentToken, critical);
+        String pinned = Optional.ofNullable(token)
+                .flatMap(given -> ServerTokenFile.read(directory)
+                        .map(own -> new ServerToken(
+                                        own.caHash(),
+                                        own.user(),
+                                        ServerToken.parse(given).password())
+                                .secureForm()))
+                .orElse(token);
+        return new JoinSettings(directory, null, pinned, agentToken, critical);
+    }
+
+    boolean isOfWitness() {
+        return critical.equals(OF_WITNESS);
     }
 
     /** Hides the tokens. */

@@ -9,9 +9,13 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -22,12 +26,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets members find each other if their addresses changed while all were down. A member without a leader broadcasts its address, and the
  * other members try that address too. A wrong address is harmless, because members authenticate each other. A leader
- * broadcasts less often, so that former members and the servers of a superseded cluster find it. Thread-safe.
+ * broadcasts too, so that former members and the servers of a superseded cluster find it. Thread-safe.
  */
 public final class MemberDiscovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberDiscovery.class);
     private static final Duration EVERY = Duration.ofSeconds(2);
-    private static final Duration LEADER_INTERVAL = Duration.ofSeconds(10);
+
+    private static final int MAX_SENDERS = 16;
 
     private final MemberAnnouncement own;
     private final Segment segment;
@@ -44,7 +49,7 @@ public final class MemberDiscovery implements AutoCloseable {
     private volatile boolean hasHeardStranger;
 
     /** Used only by the announcer. */
-    private long sentNanos = System.nanoTime() - LEADER_INTERVAL.toNanos();
+    private long sentNanos = System.nanoTime() - EVERY.toNanos();
 
     /** @param secret known only to this cluster's servers */
     public MemberDiscovery(
@@ -67,6 +72,29 @@ public final class MemberDiscovery implements AutoCloseable {
                 .backoff(EVERY, EVERY)
                 .expecting(IOException.class)
                 .build(this::announce);
+    }
+
+    /** Listens for longer than a leader pauses, and returns the addresses of the hosts that have broadcast. Anyone can send those. */
+    public static List<String> overhear(InetSocketAddress own) throws IOException {
+        var segment = new Segment(own);
+        Optional<InetSocketAddress> broadcast = segment.destination();
+        Set<String> senders = new LinkedHashSet<>();
+        if (broadcast.isPresent()) {
+            long endNanos = System.nanoTime() + EVERY.plusMillis(500).toNanos();
+            try (DatagramSocket listener = segment.listen(broadcast.get())) {
+                listener.setSoTimeout(100);
+                var packet = new DatagramPacket(new byte[MemberAnnouncement.MAX_BYTES], MemberAnnouncement.MAX_BYTES);
+                while (System.nanoTime() - endNanos < 0 && senders.size() < MAX_SENDERS) {
+                    try {
+                        listener.receive(packet);
+                        senders.add(packet.getAddress().getHostAddress());
+                    } catch (SocketTimeoutException _) {
+                        // The loop has the deadline.
+                    }
+                }
+            }
+        }
+        return List.copyOf(senders);
     }
 
     /** @param test receives each announcement of another host, and returns true if that host is not a member; it is then answered */
@@ -129,8 +157,7 @@ public final class MemberDiscovery implements AutoCloseable {
         long sinceNanos = System.nanoTime() - sentNanos;
         // Two strangers must not answer each other without a pause.
         boolean isDue = current.leader() == null
-                || (hasHeardStranger && sinceNanos >= EVERY.toNanos())
-                || (current.isSelf() && sinceNanos >= LEADER_INTERVAL.toNanos());
+                || ((hasHeardStranger || current.isSelf()) && sinceNanos >= EVERY.toNanos() / 2);
         if (destination == null || announcer.isClosed() || !isDue) {
             return;
         }

@@ -10,11 +10,13 @@ import io.kvorum.http.client.ServerClient;
 import io.kvorum.http.client.ServerJson;
 import io.kvorum.http.client.ServerRequest;
 import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.membership.succession.Standing;
 import io.kvorum.model.Bytes;
 import io.kvorum.model.task.BackgroundTask;
 import io.kvorum.pki.Trust;
 import io.kvorum.raft.MemberId;
 import io.kvorum.store.StoreException;
+import io.kvorum.supervisor.MemberList;
 import io.kvorum.supervisor.RequestRejected;
 import io.kvorum.supervisor.Route;
 import java.io.IOException;
@@ -102,6 +104,8 @@ public final class RemoteMembership implements ClusterMembership {
     public List<Route> routes() {
         return List.of(
                 Route.of("/db/info", List.of("GET"), Route.Access.SERVERS, this::forward),
+                Route.of(MemberList.SEAT_PATH, List.of("GET"), Route.Access.SERVERS, this::forward),
+                Route.of(Standing.PATH, List.of("GET"), Route.Access.SERVERS, this::forward),
                 Route.of("/db/join", List.of("POST"), Route.Access.SERVERS, this::forward));
     }
 
@@ -110,7 +114,7 @@ public final class RemoteMembership implements ClusterMembership {
                         members().map(this::url).map(URI::create).toList(), Trust.clientContext(trust, null))
                 .authorizedBy(exchange.requestHeaders().first("Authorization").orElse(""));
         ServerRequest request = exchange.method().equals("GET")
-                ? ServerRequest.get(exchange.path())
+                ? ServerRequest.get(exchange.path() + "?" + exchange.rawQuery())
                 : ServerRequest.post(
                                 exchange.path(),
                                 ServerJson.TYPE,

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * Decides which hosts vote. Each new server is a learner until it gets a vacant seat, or the seat of one unreachable voter. A host that can
  * claim neither is a spare. Pure.
  *
- * @param servers the number of voters that the site should have, without a witness; 0 if every new server becomes a voter
+ * @param servers the number of voters that the site should have, to which a witness may be added; 0 if every new server becomes a voter
  * @param after the time for which a voter must be unreachable before another host replaces it; zero for never
  */
 public record ReplacementPolicy(int servers, Duration after) {
@@ -41,20 +41,34 @@ public record ReplacementPolicy(int servers, Duration after) {
         return servers > 0;
     }
 
-    /** Returns the time for which a spare must see a free seat before it joins. A removed server lets the other spares go first. */
-    public Duration delayOfSpare(boolean wasRemoved) {
-        return SPARE_DELAY.multipliedBy(wasRemoved ? 2 : 1);
+    /** The seat that a new server could claim. */
+    public enum Opening {
+        NONE,
+        VACANT,
+        /** That of an unreachable voter, or of the node's earlier member. */
+        OCCUPIED
     }
 
-    /** Returns true if a new server of this node has a seat to claim. */
-    public boolean admits(List<Seat> members, String node, boolean isWitness) {
+    /**
+     * Returns the time for which a spare must see an opening before it joins. A vacant seat is kept for its server, which may be about to
+     * follow a reset. A removed server lets the other spares go first.
+     */
+    public Duration delayOfSpare(Opening opening, boolean isWitness, boolean wasRemoved) {
+        boolean isKept = opening == Opening.VACANT && !isWitness && after.compareTo(SPARE_DELAY) > 0;
+        return (isKept ? after : SPARE_DELAY).plus(wasRemoved ? SPARE_DELAY : Duration.ZERO);
+    }
+
+    public Opening openingFor(List<Seat> members, String node, boolean isWitness) {
         var newcomer = new Seat(new MemberId(0), node, isWitness, true, null, false);
-        List<Seat> with = Stream.concat(
-                        members.stream().filter(member -> !(member.isLearner() && member.isOfSameNodeAs(newcomer))),
-                        Stream.of(newcomer))
-                .toList();
-        return members.stream().anyMatch(member -> !member.isLearner() && member.isOfSameNodeAs(newcomer))
-                || !claims(with).contains(new Dismiss(newcomer));
+        if (members.stream().anyMatch(member -> !member.isLearner() && member.isOfSameNodeAs(newcomer))) {
+            return Opening.OCCUPIED;
+        }
+        List<Step> claims = claims(
+                Stream.concat(members.stream().filter(member -> !member.isOfSameNodeAs(newcomer)), Stream.of(newcomer))
+                        .toList());
+        return claims.contains(new Dismiss(newcomer))
+                ? Opening.NONE
+                : claims.contains(new Promote(newcomer)) ? Opening.VACANT : Opening.OCCUPIED;
     }
 
     /** Returns the next change. The caller observes the members again after it. */
@@ -116,7 +130,8 @@ public record ReplacementPolicy(int servers, Duration after) {
         }
         long witnesses = voters.stream().filter(Seat::isWitness).count();
         boolean isEven = voters.size() % 2 == 0;
-        boolean isVacant = learner.isWitness() ? isEven && witnesses == 0 : voters.size() - witnesses < servers;
+        boolean isVacant =
+                learner.isWitness() ? isEven && witnesses == 0 : voters.size() - (isEven ? witnesses : 0) < servers;
         Optional<Seat> failed = voters.stream()
                 .filter(voter -> after.isPositive() && !voter.responds() && (voter.isWitness() || !learner.isWitness()))
                 .min(Comparator.comparing(Seat::isWitness)

@@ -65,17 +65,20 @@ public final class Seats {
      * @throws JoinRejected if the node must wait as a spare
      * @throws StoreException without a quorum
      */
-    void requireSeat(String node, boolean isWitness) {
+    ReplacementPolicy.Opening requireSeat(String node, boolean isWitness) {
         MemberId self = store.maintenance().self();
         if (store.members().all().stream().anyMatch(member -> member.id().equals(self) && member.isWitness())) {
             throw new JoinRejected("this server is a witness; use another server", false);
         }
-        if (policy.isEnabled()) {
-            store.readBarrier();
-            if (!policy.admits(observe(_ -> Duration.ZERO), node, isWitness)) {
-                throw JoinRejected.ofSpare();
-            }
+        if (!policy.isEnabled()) {
+            return ReplacementPolicy.Opening.VACANT;
         }
+        store.readBarrier();
+        ReplacementPolicy.Opening opening = policy.openingFor(observe(_ -> Duration.ZERO), node, isWitness);
+        if (opening == ReplacementPolicy.Opening.NONE) {
+            throw JoinRejected.ofSpare();
+        }
+        return opening;
     }
 
     /** Call it before the member is added. See {@link #requireSeat}. */
@@ -87,7 +90,7 @@ public final class Seats {
                 .isPresent()) {
             throw JoinRejected.ofSpare();
         }
-        requireSeat(node, isWitness);
+        var _ = requireSeat(node, isWitness);
         Newcomers.in(store).update(all -> all.with(new Newcomers.Entry(id.toString(), node, isWitness, "", false)));
     }
 

@@ -196,7 +196,7 @@ public final class ServerJoin {
     private static void rejectOtherSettings(JoinSettings settings, ServerToken token, SharedSettings told) {
 
         List<String> differing = new ArrayList<>();
-        if (!settings.critical().equals(JoinSettings.OF_WITNESS) && isOtherAgentToken(settings, token, told)) {
+        if (!settings.isOfWitness() && isOtherAgentToken(settings, token, told)) {
             differing.add("--agent-token in the cluster is "
                     + (settings.agentToken() == null ? "set, but not on this server" : "different from this server's"));
         }

@@ -1,7 +1,8 @@
 package io.kvorum.membership;
 
-import io.kvorum.http.client.ServerJson;
+import io.kvorum.http.client.ServerClient;
 import io.kvorum.http.client.ServerRequestFailed;
+import io.kvorum.membership.ReplacementPolicy.Opening;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.supervisor.MemberList;
 import java.net.URI;
@@ -22,7 +23,8 @@ public final class SpareWait {
 
     /** The state of the cluster. */
     private enum Answer {
-        FREE,
+        VACANT,
+        OCCUPIED,
         TAKEN,
         REFUSED,
         NONE
@@ -54,14 +56,16 @@ public final class SpareWait {
         long takenNanos = System.nanoTime();
         while (true) {
             Answer answer = ask(settings, node);
-            if (answer != Answer.FREE) {
+            Opening opening = answer == Answer.VACANT ? Opening.VACANT : Opening.OCCUPIED;
+            if (answer != Answer.VACANT && answer != Answer.OCCUPIED) {
                 takenNanos = System.nanoTime();
             } else if (!isSpare
                     || System.nanoTime() - takenNanos
-                            >= policy.delayOfSpare(wasRemoved).toNanos()) {
+                            >= policy.delayOfSpare(opening, settings.isOfWitness(), wasRemoved)
+                                    .toNanos()) {
                 return true;
             } else {
-                onWait.accept("this host is a spare, and joins shortly if the site still lacks a server");
+                onWait.accept("this host is a spare, and joins unless the missing server returns soon");
             }
             Thread.sleep(isSpare ? INTERVAL : INTERVAL.dividedBy(10));
             if (answer == Answer.NONE) {
@@ -71,15 +75,13 @@ public final class SpareWait {
     }
 
     private Answer ask(JoinSettings settings, String node) {
-        String path = "%s?node=%s&witness=%b"
-                .formatted(MemberList.SEAT_PATH, node, settings.critical().equals(JoinSettings.OF_WITNESS));
+        String path = "%s?node=%s&witness=%b".formatted(MemberList.SEAT_PATH, node, settings.isOfWitness());
         String refusal = "";
         for (Map.Entry<URI, ServerToken> server : ServerJoin.tokens(settings).entrySet()) {
             try {
-                var _ = TrustedCluster.find(server.getKey(), server.getValue())
-                        .client()
-                        .get(path, ServerJson.Message.class);
-                return Answer.FREE;
+                ServerClient client =
+                        TrustedCluster.find(server.getKey(), server.getValue()).client();
+                return client.get(path, MemberList.Offer.class).vacant() ? Answer.VACANT : Answer.OCCUPIED;
             } catch (ServerRequestFailed e) {
                 if (e.status() == MemberList.SPARE_STATUS) {
                     becomeSpare();
@@ -88,7 +90,7 @@ public final class SpareWait {
                     return Answer.TAKEN;
                 }
                 if (e.status() == 404 || (e.isPermanent() && !isSpare)) { // The join decides, or reports the error.
-                    return Answer.FREE;
+                    return Answer.VACANT;
                 }
                 refusal = e.isRejection() && refusal.isEmpty() ? e.reason() : refusal;
             }

@@ -3,6 +3,7 @@ package io.kvorum.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kvorum.membership.ReplacementPolicy.Dismiss;
+import io.kvorum.membership.ReplacementPolicy.Opening;
 import io.kvorum.membership.ReplacementPolicy.Promote;
 import io.kvorum.membership.ReplacementPolicy.Replace;
 import io.kvorum.membership.ReplacementPolicy.Step;
@@ -49,24 +50,37 @@ final class ReplacementPolicyTest {
 
         assertThat(two.next(List.of(A, FAILED, WITNESS), _ -> true)).isEmpty();
         assertThat(two.next(List.of(A, B, FAILED), _ -> true)).isEmpty();
-        assertThat(policy.admits(List.of(A, B, FAILED), "w", true)).isFalse();
+        assertThat(policy.openingFor(List.of(A, B, FAILED), "w", true)).isEqualTo(Opening.NONE);
     }
 
     @Test
     void aHostBeyondTheExpectedNumberIsASpare() {
-        assertThat(policy.admits(List.of(A, B), "d", false)).isTrue();
-        assertThat(policy.admits(List.of(A, B, C), "d", false)).isFalse();
-        assertThat(policy.admits(List.of(A, B, FAILED), "d", false)).isTrue();
-        assertThat(policy.admits(List.of(A, B, FAILED, NEW), "e", false)).isFalse();
+        assertThat(policy.openingFor(List.of(A, B), "d", false)).isNotEqualTo(Opening.NONE);
+        assertThat(policy.openingFor(List.of(A, B, C), "d", false)).isEqualTo(Opening.NONE);
+        assertThat(policy.openingFor(List.of(A, B, FAILED), "d", false)).isNotEqualTo(Opening.NONE);
+        assertThat(policy.openingFor(List.of(A, B, FAILED, NEW), "e", false)).isEqualTo(Opening.NONE);
         assertThat(next(A, B, C, NEW)).contains(new Dismiss(NEW));
     }
 
     @Test
     void twoServersHaveASeatForOneWitness() {
-        assertThat(policy.admits(List.of(A, B), "w", true)).isTrue();
-        assertThat(policy.admits(List.of(A, WITNESS), "x", true)).isFalse();
-        assertThat(new ReplacementPolicy(2, AFTER).admits(List.of(A, WITNESS), "b", false))
-                .isTrue();
+        assertThat(policy.openingFor(List.of(A, B), "w", true)).isNotEqualTo(Opening.NONE);
+        assertThat(policy.openingFor(List.of(A, WITNESS), "x", true)).isEqualTo(Opening.NONE);
+        assertThat(new ReplacementPolicy(2, AFTER).openingFor(List.of(A, WITNESS), "b", false))
+                .isNotEqualTo(Opening.NONE);
+    }
+
+    @Test
+    void twoServersAndAWitnessFillThreeSeats() {
+        assertThat(policy.openingFor(List.of(A, B, WITNESS), "c", false)).isEqualTo(Opening.NONE);
+    }
+
+    @Test
+    void aSpareLeavesAVacantSeatToItsServerForTheReplacementTime() {
+        assertThat(policy.delayOfSpare(policy.openingFor(List.of(A, B), "d", false), false, false))
+                .isEqualTo(AFTER);
+        assertThat(policy.delayOfSpare(policy.openingFor(List.of(A, B, FAILED), "d", false), false, false))
+                .isLessThan(AFTER);
     }
 
     @Test
@@ -74,7 +88,7 @@ final class ReplacementPolicyTest {
         var never = new ReplacementPolicy(3, Duration.ZERO);
         Seat again = learner(4, "c");
 
-        assertThat(never.admits(List.of(A, B, FAILED), "d", false)).isFalse();
+        assertThat(never.openingFor(List.of(A, B, FAILED), "d", false)).isEqualTo(Opening.NONE);
         assertThat(never.next(List.of(A, B, FAILED, again), _ -> true)).contains(new Replace(FAILED, again));
         assertThat(never.isComplete(List.of(A, B, C))).isFalse();
     }
@@ -92,6 +106,6 @@ final class ReplacementPolicyTest {
         var left = new Seat(new MemberId(4), "d", false, true, Duration.ofMinutes(1), false);
 
         assertThat(next(A, B, FAILED, left)).contains(new Dismiss(left));
-        assertThat(policy.admits(List.of(A, B, FAILED, left), "e", false)).isTrue();
+        assertThat(policy.openingFor(List.of(A, B, FAILED, left), "e", false)).isNotEqualTo(Opening.NONE);
     }
 }

@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Decides the next step of a {@link Rollout}. A new leader measures all times anew. Deterministic, and not thread-safe. */
@@ -114,13 +113,11 @@ public final class RolloutSteps {
     private static Optional<HealthProblem> worse(
             Rollout rollout, List<HealthProblem> problems, List<WorkloadVersion> workloads) {
         Set<String> marks = Set.copyOf(rollout.workloads());
-        Set<String> unchanged = workloads.stream()
+        List<WorkloadVersion> unchanged = workloads.stream()
                 .filter(workload -> marks.contains(workload.mark()))
-                .map(WorkloadVersion::path)
-                .collect(Collectors.toSet());
+                .toList();
         Stream<HealthProblem> ofWorkloads = problems.stream()
-                .filter(problem ->
-                        problem.is(ProblemKind.WORKLOAD_UNAVAILABLE) && unchanged.contains(problem.object()));
+                .filter(problem -> unchanged.stream().anyMatch(workload -> affects(problem, workload, rollout)));
         Stream<HealthProblem> ofSite = obstacles(problems).stream()
                 .filter(problem -> !rollout.baseline().contains(problem.id())
                         && !rollout.planned().causes(problem))
@@ -128,6 +125,15 @@ public final class RolloutSteps {
                         .filter(kind -> UNRELATED_CHECKS.contains(kind.check()))
                         .isEmpty());
         return Stream.concat(ofSite, ofWorkloads).max(Comparator.comparing(HealthProblem::severity));
+    }
+
+    private static boolean affects(HealthProblem problem, WorkloadVersion workload, Rollout rollout) {
+        return problem.is(ProblemKind.WORKLOAD_UNAVAILABLE)
+                ? problem.object().equals(workload.path())
+                : (problem.is(ProblemKind.VOLUME_DEGRADED) || problem.is(ProblemKind.VOLUME_UNAVAILABLE))
+                        && workload.claims().contains(problem.object())
+                        && !rollout.baseline().contains(problem.id())
+                        && rollout.planned().restarting().isEmpty();
     }
 
     private Rollout prepare(

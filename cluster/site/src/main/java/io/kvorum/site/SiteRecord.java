@@ -10,6 +10,7 @@ import io.kvorum.status.StatusSource;
 import io.kvorum.store.Store;
 import io.kvorum.supervisor.RequestRejected;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +20,15 @@ import java.util.function.UnaryOperator;
 
 /** The operations of servers on the {@link SiteState}. Thread-safe. */
 public final class SiteRecord {
+    private static final Duration RESTART_LIMIT = Duration.ofMinutes(5);
+
     private final SharedRecord<SiteState> record;
     private final ConfirmedRelease release;
+
+    /** The last result of {@link #planned}, and when it was first seen. Guarded by this. */
+    private PlannedChange lastPlanned = PlannedChange.NONE;
+
+    private long plannedNanos;
 
     public SiteRecord(Store store) {
         this.record = SiteState.in(store);
@@ -113,8 +121,19 @@ public final class SiteRecord {
 
     /** Needs no quorum. */
     public StatusSource.Report report() {
+        return new StatusSource.Report(problems(), Map.of(PlannedChange.FIELD, StatusJson.write(planned())));
+    }
+
+    /** Without a quorum, the record names the same node forever. */
+    private synchronized PlannedChange planned() {
         PlannedChange planned = peek().active().map(Rollout::planned).orElse(PlannedChange.NONE);
-        return new StatusSource.Report(problems(), Map.of(PlannedChange.FIELD, StatusJson.write(planned)));
+        if (!planned.equals(lastPlanned)) {
+            lastPlanned = planned;
+            plannedNanos = System.nanoTime();
+        }
+        return System.nanoTime() - plannedNanos < RESTART_LIMIT.toNanos()
+                ? planned
+                : new PlannedChange("", planned.keys());
     }
 
     private List<HealthProblem> problems() {

@@ -72,7 +72,8 @@ public record UpgradePlanner(
         return new Plan(
                 request.dryRun()
                         ? ""
-                        : record.start(state, change, nodes, List.of()).id(),
+                        : record.start(state, change, nodes, current.problemDetails())
+                                .id(),
                 change.subject(),
                 nodes);
     }

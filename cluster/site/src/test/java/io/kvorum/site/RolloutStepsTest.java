@@ -20,7 +20,8 @@ final class RolloutStepsTest {
     private static final HealthProblem SHOP_DOWN =
             ProblemKind.WORKLOAD_UNAVAILABLE.of("default/shop", "The shop is down.");
 
-    private List<WorkloadVersion> workloads = List.of(new WorkloadVersion("default/shop", "first", true));
+    private List<WorkloadVersion> workloads =
+            List.of(new WorkloadVersion("default/shop", "first", true, List.of("default/books")));
     private RolloutSteps steps = new RolloutSteps(Duration.ofMinutes(1));
     private Rollout rollout = rollout(false, List.of());
     private Duration now = Duration.ZERO;
@@ -102,7 +103,7 @@ final class RolloutStepsTest {
 
     @Test
     void aWorkloadThatWasNotAvailableNeitherBlocksNorRevertsTheRollout() {
-        workloads = List.of(new WorkloadVersion("default/shop", "first", false));
+        workloads = List.of(new WorkloadVersion("default/shop", "first", false, List.of("default/books")));
         assertThat(RolloutSteps.obstacles(
                         List.of(SHOP_DOWN, ProblemKind.SERVICE_WITHOUT_ENDPOINTS.of("default/shop", ""))))
                 .isEmpty();
@@ -118,12 +119,24 @@ final class RolloutStepsTest {
     void aWorkloadThatItsOwnerHasChangedOrCreatedDoesNotCount() {
         reachSecondNode();
         workloads = List.of(
-                new WorkloadVersion("default/shop", "second", true), new WorkloadVersion("default/new", "new", true));
+                new WorkloadVersion("default/shop", "second", true, List.of("default/books")),
+                new WorkloadVersion("default/new", "new", true, List.of("default/books")));
         report(State.HEALTHY, "b");
         pass(5);
         pass(62, SHOP_DOWN, ProblemKind.WORKLOAD_UNAVAILABLE.of("default/new", "It is down."));
 
         assertThat(rollout.phase()).isEqualTo(Phase.DONE);
+    }
+
+    @Test
+    void aReplicatedVolumeCountsOnlyWithAnUnchangedWorkload() {
+        reachSecondNode();
+        report(State.STARTED, "b");
+        pass(70, ProblemKind.VOLUME_DEGRADED.of("default/new", "It has one copy."));
+        assertThat(rollout.phase()).isEqualTo(Phase.SWITCHING);
+
+        pass(70, ProblemKind.VOLUME_DEGRADED.of("default/books", "It has one copy."));
+        assertThat(rollout.phase()).isEqualTo(Phase.RETURNING);
     }
 
     @Test

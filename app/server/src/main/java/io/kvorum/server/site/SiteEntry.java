@@ -108,7 +108,9 @@ public final class SiteEntry {
                 NodeTeardown.run(config.dataDir());
             }
         };
-        boolean wasRemoved = !hasDeparted(config, Departure.Cause.SUPERSEDED);
+        // An administrator who has deleted the member wants the server to rejoin.
+        boolean wasRemoved = !hasDeparted(config, Departure.Cause.SUPERSEDED)
+                && config.readHistory().data().isEtcdMember();
         var wait = new SpareWait(config.site().replacement(), wasRemoved, teardown, this::report);
         while (!wait.await(Rejoin.settings(config), config.node().name())) {
             LOG.atDebug().log("no server responds to this spare");

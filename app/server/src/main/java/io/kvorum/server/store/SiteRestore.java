@@ -13,6 +13,7 @@ import io.kvorum.membership.TrustedCluster;
 import io.kvorum.model.OperatorError;
 import io.kvorum.model.task.BoundedCall;
 import io.kvorum.nodestate.NodeFile;
+import io.kvorum.nodestate.NodeRecord;
 import io.kvorum.pki.ServerToken;
 import io.kvorum.server.config.RestoreSettings;
 import io.kvorum.server.config.ServerConfig;
@@ -159,6 +160,7 @@ public record SiteRestore(Path configFile, Path dataDirectory, Map<String, Strin
         content.put(BundleRestore.directories(configFile, dataDirectory), OMITTED, false, notes);
         SiteSettingsFile.returnTo(NodeFile.SERVER.in(dataDirectory), content.siteSettings());
         ServerReset.runWithoutReport(config.apply(download.snapshot()), InstantSource.system(), notes);
+        NodeRecord.in(dataDirectory, NodeFile.ETCD_SELF_RESTORED).write("");
     }
 
     /** A site that was restored itself has a drop-in file of the same name. */

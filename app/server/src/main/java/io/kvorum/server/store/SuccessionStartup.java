@@ -6,13 +6,13 @@ import io.kvorum.jraft.JRaftLog;
 import io.kvorum.membership.MemberDiscovery;
 import io.kvorum.membership.MemberIdentity;
 import io.kvorum.membership.succession.Departure;
-import io.kvorum.membership.succession.Generation;
 import io.kvorum.membership.succession.SuccessionWatch;
 import io.kvorum.model.Key;
 import io.kvorum.model.KeyRange;
 import io.kvorum.model.ShutdownStack;
 import io.kvorum.model.UrlHost;
 import io.kvorum.mvcc.Operation;
+import io.kvorum.nodestate.NodeFile;
 import io.kvorum.pki.ServerCertificates;
 import io.kvorum.pki.Trust;
 import io.kvorum.server.config.ServerConfig;
@@ -20,6 +20,7 @@ import io.kvorum.snapshot.catalogue.Inspection;
 import io.kvorum.store.Consistency;
 import io.kvorum.supervisor.Route;
 import java.net.URI;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -86,7 +87,7 @@ final class SuccessionStartup {
             boolean isStranger = announcement.clusterId() != member.clusterId()
                     || log.members().stream().noneMatch(each -> each.id().equals(announcement.member()));
             if (isStranger) {
-                created.heardStranger(announcement.address());
+                created.heardStranger(announcement);
             }
             return isStranger;
         });
@@ -108,7 +109,7 @@ final class SuccessionStartup {
 
     void beginGeneration() {
         if (watch != null) {
-            Generation.begin(store, member.clusterId());
+            watch.beginGeneration(Files.exists(NodeFile.ETCD_SELF_RESTORED.inServer(config.serverDirectory())));
         }
     }
 

@@ -255,7 +255,9 @@ class MemberRecoveryTest {
 
     private record Voters(int count) implements StoreMembers {
         @Override
-        public void requireSeat(String nodeName, boolean isWitness) {}
+        public boolean isSeatVacant(String nodeName, boolean isWitness) {
+            return true;
+        }
 
         @Override
         public String clusterId() {

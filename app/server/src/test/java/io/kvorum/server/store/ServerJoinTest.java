@@ -103,7 +103,9 @@ class ServerJoinTest {
 
     private static final class NoJoins implements StoreMembers {
         @Override
-        public void requireSeat(String nodeName, boolean isWitness) {}
+        public boolean isSeatVacant(String nodeName, boolean isWitness) {
+            return true;
+        }
 
         @Override
         public String clusterId() {

@@ -1,6 +1,5 @@
 package io.kvorum.membership.succession;
 
-import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.membership.SharedRecord;
 import io.kvorum.store.Store;
 
@@ -9,18 +8,18 @@ import io.kvorum.store.Store;
  *
  * @param revision at which the cluster started, which exceeds that of its source and grows with the clock; 0 if there was no reset
  * @param cluster the ID of the etcd cluster that started then, which orders equal revisions
+ * @param automatic true if new hosts have restored it without a command
  */
-public record Generation(long revision, String cluster) {
-    public static final Generation FIRST = new Generation(0, "");
+public record Generation(long revision, String cluster, boolean automatic) {
+    public static final Generation FIRST = new Generation(0, "", false);
 
     static SharedRecord<Generation> in(Store store) {
         return new SharedRecord<>(store, "/kvorum/site/generation", Generation.class, FIRST);
     }
 
-    /** Call it at the first start after a reset. */
-    public static void begin(EmbeddedStore store, long clusterId) {
-        var next = new Generation(store.readBarrier().value(), Long.toHexString(clusterId));
-        in(store).update(_ -> next);
+    /** Returns a later generation, which starts at least at this revision. */
+    public Generation next(long atLeast, String nextCluster, boolean isAutomatic) {
+        return new Generation(Math.max(revision + 1, atLeast), nextCluster, isAutomatic);
     }
 
     public boolean isLaterThan(Generation other) {

@@ -14,17 +14,28 @@ import java.util.Optional;
  *
  * @param origin the UID of the namespace kube-system, which resets and restores keep
  * @param cluster the ID of the etcd cluster, which they change
- * @param members the IDs of the members, as a quorum has confirmed them; empty without one
+ * @param removed the IDs of former members, as a quorum has confirmed them
+ * @param uptimeSeconds of the server
  */
 public record Standing(
-        String origin, String cluster, Generation generation, List<String> virtualIps, List<String> members) {
+        String origin,
+        String cluster,
+        Generation generation,
+        List<String> virtualIps,
+        boolean hasQuorum,
+        List<String> removed,
+        long uptimeSeconds) {
+    private static final long UPTIME_MARGIN_SECONDS = 60;
+
     public static final String PATH = "/v1-k3s/standing";
 
     /** The meaning of another server's standing for a member. */
     public enum Verdict {
         NONE,
         SUPERSEDED,
-        REMOVED
+        REMOVED,
+        /** New hosts have restored the site although it was running, so this cluster supersedes theirs. */
+        PREVAILS
     }
 
     /** A standing, and its HMAC with the token. */
@@ -54,12 +65,16 @@ public record Standing(
     /** Sites can share their CAs and their token, and one backup can be the start of several. */
     public Verdict judge(MemberId self, Standing other) {
         if (other.cluster.equals(cluster)) {
-            return other.members.isEmpty() || other.members.contains(self.toString()) ? Verdict.NONE : Verdict.REMOVED;
+            return other.removed.contains(self.toString()) ? Verdict.REMOVED : Verdict.NONE;
         }
         boolean isSameSite = other.origin.equals(origin)
                 && (virtualIps.isEmpty()
                         || other.virtualIps.isEmpty()
                         || !Collections.disjoint(virtualIps, other.virtualIps));
-        return isSameSite && other.generation.isLaterThan(generation) ? Verdict.SUPERSEDED : Verdict.NONE;
+        if (!isSameSite || !other.generation.isLaterThan(generation)) {
+            return Verdict.NONE;
+        }
+        boolean wasRunning = hasQuorum && uptimeSeconds > other.uptimeSeconds + UPTIME_MARGIN_SECONDS;
+        return other.generation.automatic() && wasRunning ? Verdict.PREVAILS : Verdict.SUPERSEDED;
     }
 }

@@ -8,14 +8,15 @@ import org.junit.jupiter.api.Test;
 
 final class StandingTest {
     private static final MemberId SELF = new MemberId(1);
-    private static final Generation LATER = new Generation(9, "b");
+    private static final Generation LATER = new Generation(9, "b", false);
     private static final List<String> ADDRESS = List.of("10.0.0.100");
 
-    private final Standing own = new Standing("shop", "a", new Generation(5, "a"), ADDRESS, List.of());
+    private final Standing own =
+            new Standing("shop", "a", new Generation(5, "a", false), ADDRESS, true, List.of(), 3600);
 
     private Standing.Verdict judge(
-            String origin, String cluster, Generation generation, List<String> addresses, String... members) {
-        return own.judge(SELF, new Standing(origin, cluster, generation, addresses, List.of(members)));
+            String origin, String cluster, Generation generation, List<String> addresses, String... removed) {
+        return own.judge(SELF, new Standing(origin, cluster, generation, addresses, true, List.of(removed), 10));
     }
 
     @Test
@@ -31,9 +32,17 @@ final class StandingTest {
     }
 
     @Test
-    void onlyAQuorumOfTheSameClusterProvesARemoval() {
-        assertThat(judge("shop", "a", LATER, ADDRESS, "2", "3")).isEqualTo(Standing.Verdict.REMOVED);
-        assertThat(judge("shop", "a", LATER, ADDRESS, SELF.toString(), "2")).isEqualTo(Standing.Verdict.NONE);
+    void aRestoreWithoutACommandYieldsToTheSiteThatWasRunningWhenItArrived() {
+        var automatic = new Generation(9, "b", true);
+
+        assertThat(judge("shop", "b", automatic, ADDRESS)).isEqualTo(Standing.Verdict.PREVAILS);
+        assertThat(own.judge(SELF, new Standing("shop", "b", automatic, ADDRESS, true, List.of(), 3600)))
+                .isEqualTo(Standing.Verdict.SUPERSEDED);
+    }
+
+    @Test
+    void anOldCopyThatHasNeverKnownAMemberDoesNotRemoveIt() {
+        assertThat(judge("shop", "a", LATER, ADDRESS, SELF.toString())).isEqualTo(Standing.Verdict.REMOVED);
         assertThat(judge("shop", "a", LATER, ADDRESS)).isEqualTo(Standing.Verdict.NONE);
     }
 

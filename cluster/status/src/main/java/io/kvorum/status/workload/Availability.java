@@ -48,7 +48,10 @@ public record Availability(
                 .map(workload -> new WorkloadVersion(
                         workload.name().path(),
                         Sha256.hex(workload.id() + " " + workload.generation()).substring(0, 12),
-                        outage(workload).isEmpty()))
+                        outage(workload).isEmpty(),
+                        objects.podsOf(workload).stream()
+                                .flatMap(pod -> pod.claims().stream())
+                                .toList()))
                 .toList();
     }
 

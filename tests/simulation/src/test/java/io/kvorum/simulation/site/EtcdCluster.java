@@ -7,14 +7,17 @@ import io.kvorum.site.Rollout;
 import io.kvorum.site.RolloutSteps;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The committed state of one simulated etcd cluster. A majority of its voters on one side of the network can change it. */
 final class EtcdCluster {
     final String id;
-    final Generation generation;
+    Generation generation;
+    final Set<MemberId> past = new HashSet<>();
     final List<Integer> writes;
     final Map<MemberId, Seat> members = new LinkedHashMap<>();
 
@@ -33,6 +36,7 @@ final class EtcdCluster {
     }
 
     void put(MemberId member, String node, boolean isWitness, boolean isLearner) {
+        past.add(member);
         members.put(member, new Seat(member, node, isWitness, isLearner, null, false));
     }
 

@@ -33,6 +33,7 @@ final class Host {
     Departure.Cause departure;
 
     FounderElection election;
+    int startedAt;
     int searchingSince;
     boolean isSpare;
     int seatFreeSince;
@@ -52,6 +53,7 @@ final class Host {
 
     void forget(int tick) {
         election = null;
+        startedAt = tick;
         searchingSince = tick;
         seatFreeSince = tick;
         isSpare = departure != null && departure != Departure.Cause.SUPERSEDED;

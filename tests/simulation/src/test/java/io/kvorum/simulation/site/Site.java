@@ -38,7 +38,7 @@ final class Site {
 
     private static final BackupTarget DISK = new BackupTarget("/mnt/usb");
     private static final List<WorkloadVersion> WORKLOADS =
-            List.of(new WorkloadVersion("Deployment/shop/typo", "1", false));
+            List.of(new WorkloadVersion("Deployment/shop/typo", "1", false, List.of("default/books")));
     private static final HealthProblem TYPO =
             ProblemKind.WORKLOAD_UNAVAILABLE.of("Deployment/shop/typo", "It has no image.");
 
@@ -100,7 +100,9 @@ final class Site {
     void step() {
         tick++;
         for (int side = 0; side < 2; side++) {
-            watch(membersOn(side));
+            for (int round = 0; round < 3; round++) { // A cluster that prevails needs another round.
+                watch(membersOn(side));
+            }
             List<Host> running = membersOn(side);
             List<EtcdCluster> serving = clusters.stream()
                     .filter(cluster -> cluster.tolerance(running) >= 0)
@@ -116,10 +118,19 @@ final class Site {
     }
 
     private Standing standing(Host host, List<Host> running) {
-        List<String> members = host.cluster.tolerance(running) < 0
-                ? List.of()
-                : host.cluster.members.keySet().stream().map(MemberId::toString).toList();
-        return new Standing("site", host.cluster.id, host.generation, List.of(), members);
+        boolean hasQuorum = host.cluster.tolerance(running) >= 0;
+        List<String> removed = host.cluster.past.stream()
+                .filter(id -> hasQuorum && !host.cluster.members.containsKey(id))
+                .map(MemberId::toString)
+                .toList();
+        return new Standing(
+                "site",
+                host.cluster.id,
+                host.generation,
+                List.of(),
+                hasQuorum,
+                removed,
+                since(host.startedAt).toSeconds());
     }
 
     private void watch(List<Host> running) {
@@ -134,7 +145,11 @@ final class Site {
             Host host = running.get(i);
             for (Standing other : standings) {
                 Standing.Verdict verdict = standings.get(i).judge(host.member, other);
-                if (verdict != Standing.Verdict.NONE && host.departure == null) {
+                if (verdict == Standing.Verdict.PREVAILS) {
+                    host.generation = other.generation().next(0, host.cluster.id, false);
+                    host.cluster.generation = host.generation;
+                    count(verdict.name());
+                } else if (verdict != Standing.Verdict.NONE && host.departure == null) {
                     host.departure =
                             verdict == Standing.Verdict.REMOVED ? Departure.Cause.REMOVED : Departure.Cause.SUPERSEDED;
                     host.forget(tick);
@@ -172,6 +187,7 @@ final class Site {
             if (cluster.hasVoter(host)
                     || (host.cluster == cluster && cluster.members.containsKey(host.member) && random.nextBoolean())) {
                 host.applied = cluster.writes.size();
+                host.generation = cluster.generation;
             }
         }
         if (hostWithDisk != null && cluster.hasVoter(hostWithDisk) && running.contains(hostWithDisk) && tick % 8 == 0) {
@@ -278,11 +294,14 @@ final class Site {
         }
         List<Seat> seats = serving == null ? List.of() : observe(serving, running);
         boolean isDuplicate = seats.stream().anyMatch(seat -> seat.node().equals(host.node) && seat.responds());
-        if (serving == null || isDuplicate || !policy.admits(seats, host.node, host.isWitness)) {
+        ReplacementPolicy.Opening opening = policy.openingFor(seats, host.node, host.isWitness);
+        if (serving == null || isDuplicate || opening == ReplacementPolicy.Opening.NONE) {
             host.isSpare |= serving != null;
             host.seatFreeSince = tick;
         } else if (!host.isSpare
-                || since(host.seatFreeSince).compareTo(policy.delayOfSpare(host.departure == Departure.Cause.REMOVED))
+                || since(host.seatFreeSince)
+                                .compareTo(policy.delayOfSpare(
+                                        opening, host.isWitness, host.departure == Departure.Cause.REMOVED))
                         >= 0) {
             serving.members
                     .values()
@@ -298,6 +317,7 @@ final class Site {
         host.generation = cluster.generation;
         host.departure = null;
         host.hasServed = true;
+        host.startedAt = tick;
         host.election = null;
         cluster.put(host.member, host.node, host.isWitness, isLearner);
     }
@@ -329,7 +349,7 @@ final class Site {
         if (host.election.step(finding, elapsed)) {
             if (decision instanceof RestoreRules.Restore) {
                 count("restores");
-                found(host, backup, backupGeneration);
+                found(host, backup, backupGeneration, true);
             } else {
                 assertThat(clusters).as("clusters before an empty one").isEmpty();
                 clusters.add(new EtcdCluster("0", Generation.FIRST, List.of()));
@@ -346,10 +366,9 @@ final class Site {
     }
 
     /** Starts a later generation, on a host whose clock may be wrong. */
-    void found(Host host, List<Integer> writes, Generation source) {
+    void found(Host host, List<Integer> writes, Generation source, boolean isAutomatic) {
         String id = "c" + ++serial;
-        var cluster = new EtcdCluster(
-                id, new Generation(Math.max(source.revision() + 1, random.nextInt(8) == 0 ? 0 : tick), id), writes);
+        var cluster = new EtcdCluster(id, source.next(random.nextInt(8) == 0 ? 0 : tick, id, isAutomatic), writes);
         clusters.add(cluster);
         becomeMember(host, cluster, false);
     }

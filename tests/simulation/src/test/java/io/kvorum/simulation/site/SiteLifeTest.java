@@ -37,7 +37,8 @@ final class SiteLifeTest {
             }
         }
         System.out.println(SEEDS + " sites: " + counts);
-        assertThat(counts).containsKeys("Replace", "Dismiss", "SUPERSEDED", "REMOVED", "restores", "resets");
+        assertThat(counts)
+                .containsKeys("Replace", "Dismiss", "SUPERSEDED", "REMOVED", "PREVAILS", "restores", "resets");
     }
 
     private void live(int seed) {
@@ -86,7 +87,12 @@ final class SiteLifeTest {
             case 11 -> site.startRollout(site.latest());
             default -> {
                 if (random.nextInt(3) == 0) { // all swapped, and the disk moved
-                    site.hosts.forEach(each -> each.isOn = false);
+                    boolean keepsRunning = random.nextInt(3) == 0; // The new hosts start in a depot.
+                    site.hosts.forEach(each -> {
+                        each.isOn &= keepsRunning;
+                        each.side = keepsRunning ? 1 : each.side;
+                    });
+                    site.hosts.removeIf(SiteLifeTest::isBlank);
                     connectNewSet();
                     IntStream.range(0, 12).forEach(_ -> site.step());
                 }
@@ -125,7 +131,7 @@ final class SiteLifeTest {
         if (host.cluster != null && host.applied > 0 && !host.isWitness && !isRefused) {
             counts.merge("resets", 1, Integer::sum);
             site.switchOn(host);
-            site.found(host, host.cluster.writes.subList(0, host.applied), host.generation);
+            site.found(host, host.cluster.writes.subList(0, host.applied), host.generation, false);
         }
     }
 
