@@ -133,14 +133,23 @@ final class NodeAssessment {
         Map<String, List<NodeProblem>> byNode = new HashMap<>();
         nodes.stream()
                 .filter(node -> node.isReady() && !unreachable.contains(node.name()))
-                .forEach(node -> byNode.put(node.name(), node.problems().stream().filter(problem -> !problem.kind().isRefusalOfServer()).toList()));
+                .forEach(node -> byNode.put(
+                        node.name(),
+                        node.problems().stream()
+                                .filter(problem -> !problem.kind().isRefusalOfServer())
+                                .toList()));
         boolean acceptsWrites = servers.stream()
                 .filter(server -> server.member().kind() != DatastoreProbe.Kind.WITNESS)
                 .flatMap(server -> Stream.ofNullable(server.report()))
-                .anyMatch(report -> report.host().problems().stream().noneMatch(problem -> problem.kind().isRefusalOfServer()));
-        reports().forEach(report -> byNode.put(report.name(), report.host().problems().stream()
-                .map(problem -> problem.warningIf(acceptsWrites && problem.kind().isRefusalOfServer()))
-                .toList()));
+                .anyMatch(report -> report.host().problems().stream()
+                        .noneMatch(problem -> problem.kind().isRefusalOfServer()));
+        reports()
+                .forEach(report -> byNode.put(
+                        report.name(),
+                        report.host().problems().stream()
+                                .map(problem -> problem.warningIf(
+                                        acceptsWrites && problem.kind().isRefusalOfServer()))
+                                .toList()));
         byNode.replaceAll((node, problems) -> problems.stream()
                 .filter(problem -> switch (problem.kind()) {
                     case CLOCK_SKEW -> !isServerClockWrong;

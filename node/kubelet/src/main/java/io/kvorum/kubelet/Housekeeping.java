@@ -161,7 +161,7 @@ final class Housekeeping implements AutoCloseable {
     }
 
     private void enforceLimits(Pod pod) {
-        cgroups.boundMemoryVolumes(pod);
+        cgroups.boundMemory(pod);
         if (OomKills.hasExhaustedNode(pod, clock.instant())) {
             stopped.add(ObjectKey.of(pod), EvictionSignal.MEMORY.resource());
         }

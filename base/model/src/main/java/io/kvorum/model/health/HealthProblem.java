@@ -31,7 +31,10 @@ public record HealthProblem(String kind, String object, Severity severity, Strin
         return is(ProblemKind.QUORUM_LOST)
                 || is(ProblemKind.DATASTORE_UNAVAILABLE)
                 || is(ProblemKind.DATASTORE_FULL)
-                || (severity == Severity.CRITICAL && ProblemKind.find(kind).filter(ProblemKind::isRefusalOfServer).isPresent())
+                || (severity == Severity.CRITICAL
+                        && ProblemKind.find(kind)
+                                .filter(ProblemKind::isRefusalOfServer)
+                                .isPresent())
                 || is(ProblemKind.DATASTORE_CORRUPT);
     }
 

@@ -35,7 +35,8 @@ public record Standing(
         SUPERSEDED,
         REMOVED,
         /** New hosts have restored the site although it was running, so this cluster supersedes theirs. */
-        PREVAILS
+        PREVAILS,
+        LEFT_TO_LEADER
     }
 
     /** A standing, and its HMAC with the token. */
@@ -63,7 +64,7 @@ public record Standing(
     }
 
     /** Sites can share their CAs and their token, and one backup can be the start of several. */
-    public Verdict judge(MemberId self, Standing other) {
+    public Verdict judge(MemberId self, boolean isLeader, Standing other) {
         if (other.cluster.equals(cluster)) {
             return other.removed.contains(self.toString()) ? Verdict.REMOVED : Verdict.NONE;
         }
@@ -74,7 +75,13 @@ public record Standing(
         if (!isSameSite || !other.generation.isLaterThan(generation)) {
             return Verdict.NONE;
         }
-        boolean wasRunning = hasQuorum && uptimeSeconds > other.uptimeSeconds + UPTIME_MARGIN_SECONDS;
-        return other.generation.automatic() && wasRunning ? Verdict.PREVAILS : Verdict.SUPERSEDED;
+        if (!other.generation.automatic() || !hasQuorum) {
+            return Verdict.SUPERSEDED;
+        }
+        // If each member decided, a majority could leave a cluster that prevails.
+        if (!isLeader) {
+            return Verdict.LEFT_TO_LEADER;
+        }
+        return uptimeSeconds > other.uptimeSeconds + UPTIME_MARGIN_SECONDS ? Verdict.PREVAILS : Verdict.SUPERSEDED;
     }
 }

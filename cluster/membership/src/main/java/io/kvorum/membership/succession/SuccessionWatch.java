@@ -76,8 +76,10 @@ public final class SuccessionWatch implements AutoCloseable {
 
     private volatile Generation begun = Generation.FIRST;
 
-    /** Used only by the task. */
+    /** This and the next field belong to the task. */
     private long askedNanos = System.nanoTime();
+
+    private boolean isInDoubt;
 
     /** @param onDeparture is called when the departure is recorded, and must not block */
     public SuccessionWatch(EmbeddedStore store, Server server, Consumer<Departure.Cause> onDeparture) {
@@ -184,16 +186,17 @@ public final class SuccessionWatch implements AutoCloseable {
         }
         Map<URI, BoundedCall<Optional<Standing>>> calls = new LinkedHashMap<>();
         candidates(hasLeader).forEach(url -> calls.put(url, BoundedCall.start(REQUEST_LIMIT, () -> ask(url))));
+        isInDoubt = false;
         boolean awaitsAnswers = hasLeader && hasAsked.getCount() > 0 && uptime().compareTo(STRANGER_LIMIT) < 0;
         calls.forEach((url, call) -> {
             Optional<Optional<Standing>> answer = call.within(REQUEST_LIMIT);
             answer.flatMap(Function.identity()).ifPresent(other -> judge(url, other, hasLeader));
-            if (answer.isPresent() || !awaitsAnswers || !strangers.getOrDefault(url, false)) {
+            if ((answer.isPresent() && !isInDoubt) || !awaitsAnswers || !strangers.getOrDefault(url, false)) {
                 strangers.remove(url);
             }
         });
         askedNanos = System.nanoTime();
-        if (hasLeader && !(awaitsAnswers && strangers.containsValue(true))) {
+        if (hasLeader && !(awaitsAnswers && (isInDoubt || strangers.containsValue(true)))) {
             hasAsked.countDown();
             save();
         }
@@ -237,13 +240,16 @@ public final class SuccessionWatch implements AutoCloseable {
     }
 
     private void judge(URI url, Standing other, boolean hasLeader) {
-        switch (standing(hasLeader, List.of()).judge(server.member().id(), other)) {
+        switch (standing(hasLeader, List.of())
+                .judge(server.member().id(), store.leadership().isSelf(), other)) {
             case NONE -> {}
+            case LEFT_TO_LEADER -> isInDoubt = true;
             case PREVAILS -> {
                 LOG.atWarn()
                         .addKeyValue("server", url)
                         .log("new hosts have restored this site although it was running; they will join it");
-                begun = other.generation().next(0, clusterId(), false);
+                // Only a generation that a quorum has stored may make the other hosts leave.
+                Generation.in(store).update(_ -> other.generation().next(0, clusterId(), false));
             }
             case SUPERSEDED ->
                 depart(Departure.Cause.SUPERSEDED, url, "a reset or a restore has superseded this server's cluster");

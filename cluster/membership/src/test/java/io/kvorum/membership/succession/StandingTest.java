@@ -16,7 +16,7 @@ final class StandingTest {
 
     private Standing.Verdict judge(
             String origin, String cluster, Generation generation, List<String> addresses, String... removed) {
-        return own.judge(SELF, new Standing(origin, cluster, generation, addresses, true, List.of(removed), 10));
+        return own.judge(SELF, true, new Standing(origin, cluster, generation, addresses, true, List.of(removed), 10));
     }
 
     @Test
@@ -36,7 +36,7 @@ final class StandingTest {
         var automatic = new Generation(9, "b", true);
 
         assertThat(judge("shop", "b", automatic, ADDRESS)).isEqualTo(Standing.Verdict.PREVAILS);
-        assertThat(own.judge(SELF, new Standing("shop", "b", automatic, ADDRESS, true, List.of(), 3600)))
+        assertThat(own.judge(SELF, true, new Standing("shop", "b", automatic, ADDRESS, true, List.of(), 3600)))
                 .isEqualTo(Standing.Verdict.SUPERSEDED);
     }
 

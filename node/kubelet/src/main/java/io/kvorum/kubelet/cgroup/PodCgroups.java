@@ -24,7 +24,7 @@ public final class PodCgroups {
     private static final Logger LOG = LoggerFactory.getLogger(PodCgroups.class);
     private static final String OOM_GROUP = "memory.oom.group";
     private static final String FAILURE_REASON = "FailedToCreatePodContainer";
-    /** Less than the default eviction threshold, so that a pod that has filled its memory volume is evicted. */
+    /** Less than the default eviction threshold, so that no pod is killed before it could be evicted. */
     private static final long KEPT_FREE_BYTES = 84L << 20;
 
     private static final long LEAST_GROWTH_BYTES = 64L << 20;
@@ -89,7 +89,7 @@ public final class PodCgroups {
             throw new SetupFailed(FAILURE_REASON, "unable to ensure pod container exists: " + failure.getMessage());
         }
         if (amounts.memoryLimit() == 0) {
-            boundMemoryVolumes(pod);
+            boundMemory(pod);
         }
         if (settings.podMaxPids() > 0 && !cgroups.files().hasPidsLimit(path(pod), settings.podMaxPids())) {
             throw new SetupFailed(
@@ -100,16 +100,10 @@ public final class PodCgroups {
     }
 
     /**
-     * Limits a pod that has a memory volume and no memory limit to what the node can still give. The OOM killer attributes a volume's pages
-     * to no process, so without a limit on the pod it would kill the neighbours. Call it periodically.
+     * Limits a pod without a memory limit to what the node can still give. Otherwise the OOM killer would choose the node's largest process,
+     * which is a neighbour if the pod has many small ones or a memory volume. Call it periodically.
      */
-    public void boundMemoryVolumes(Pod pod) {
-        boolean hasVolume = pod.getSpec().getVolumes().stream()
-                .anyMatch(volume -> volume.getEmptyDir() != null
-                        && "Memory".equals(volume.getEmptyDir().getMedium()));
-        if (!hasVolume) {
-            return;
-        }
+    public void boundMemory(Pod pod) {
         ResourceAmounts amounts = new PodResources(pod).total();
         if (amounts.memoryLimit() == 0) {
             long growth = Math.max(LEAST_GROWTH_BYTES, new HostInfo().memoryForPods() - KEPT_FREE_BYTES);

@@ -1,10 +1,9 @@
 package io.kvorum.kubelet.eviction;
 
-import java.time.Duration;
-
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.kvorum.kubelet.desired.PodResources;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -18,7 +17,7 @@ public final class OomKills {
 
     /** Returns true if the kernel has recently killed a container without a memory limit. */
     public static boolean hasExhaustedNode(Pod pod, Instant now) {
- Instant since = now.minus(RECENT);
+        Instant since = now.minus(RECENT);
         return pod.getStatus() != null
                 && Stream.concat(
                                 pod.getStatus().getInitContainerStatuses().stream(),

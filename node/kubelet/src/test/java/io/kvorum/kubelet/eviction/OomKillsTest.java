@@ -1,11 +1,11 @@
 package io.kvorum.kubelet.eviction;
 
-import java.time.Instant;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
 
 final class OomKillsTest {
     private static final Instant KILL = Instant.parse("2027-01-10T12:21:34Z");
@@ -20,12 +20,15 @@ final class OomKillsTest {
 
     @Test
     void aKillCountsAlsoIfItsStatusIsLate() {
-        assertThat(OomKills.hasExhaustedNode(killed("{}"), KILL.plusSeconds(90))).isTrue();
-        assertThat(OomKills.hasExhaustedNode(killed("{}"), KILL.plusSeconds(3600))).isFalse();
+        assertThat(OomKills.hasExhaustedNode(killed("{}"), KILL.plusSeconds(90)))
+                .isTrue();
+        assertThat(OomKills.hasExhaustedNode(killed("{}"), KILL.plusSeconds(3600)))
+                .isFalse();
     }
 
     @Test
     void aContainerThatReachesItsOwnLimitHasNotExhaustedTheNode() {
-        assertThat(OomKills.hasExhaustedNode(killed("{limits: {memory: 64Mi}}"), KILL.plusSeconds(1))).isFalse();
+        assertThat(OomKills.hasExhaustedNode(killed("{limits: {memory: 64Mi}}"), KILL.plusSeconds(1)))
+                .isFalse();
     }
 }

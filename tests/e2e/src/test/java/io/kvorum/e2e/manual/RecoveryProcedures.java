@@ -82,8 +82,8 @@ final class RecoveryProcedures {
         machines.root("h3", "mv %s /root/snapshot".formatted(BackupProcedures.DIRECTORY + saved));
 
         // The restored cluster would supersede the one that the later procedures use.
- machines.lab().cut("h3", "h1", "h2");
- machines.root("h3", "INSTALL_K3S_SKIP_ENABLE=true sh /media/stick/release/install.sh server");
+        machines.lab().cut("h3", "h1", "h2");
+        machines.root("h3", "INSTALL_K3S_SKIP_ENABLE=true sh /media/stick/release/install.sh server");
         assertThat(machines.root("h3", "systemctl is-active k3s || true; systemctl is-enabled k3s || true"))
                 .isEqualTo("inactive\ndisabled\n");
         assertThat(machines.root(
@@ -160,7 +160,7 @@ final class RecoveryProcedures {
         Distribution.provideImages(machines.lab(), "h2");
         machines.provideUnpacked("h2");
         machines.lab().cut("h2", "h1");
- OpenRc.replaceSystemd(machines, "h2");
+        OpenRc.replaceSystemd(machines, "h2");
 
         for (String name : List.of("by-words.bundle", "by-key.bundle", "words", "private.pem")) {
             machines.copy("h1", "h2", "/root/" + name);

@@ -275,7 +275,7 @@ final class SiteSequencesTest {
         use("h5", "h6", "h2");
         site.servers.forEach(host -> wipe(host, host.equals("h2") ? "witness: true" : ""));
         site.servers.forEach(site.lab::powerOn);
-        awaitVoters();
+        site.awaitHealthy();
 
         String members = site.run("etcdctl member list");
         site.lab.powerOff("h6");

@@ -100,7 +100,7 @@ final class Site {
     void step() {
         tick++;
         for (int side = 0; side < 2; side++) {
-            for (int round = 0; round < 3; round++) { // A cluster that prevails needs another round.
+            for (int round = 0; round < 4; round++) { // Each leader of a former cluster decides in turn.
                 watch(membersOn(side));
             }
             List<Host> running = membersOn(side);
@@ -139,24 +139,48 @@ final class Site {
                         host.cluster == running.getFirst().cluster && host.cluster.members.containsKey(host.member))) {
             return;
         }
-        List<Standing> standings =
-                running.stream().map(host -> standing(host, running)).toList();
-        for (int i = 0; i < running.size(); i++) {
-            Host host = running.get(i);
-            for (Standing other : standings) {
-                Standing.Verdict verdict = standings.get(i).judge(host.member, other);
-                if (verdict == Standing.Verdict.PREVAILS) {
-                    host.generation = other.generation().next(0, host.cluster.id, false);
-                    host.cluster.generation = host.generation;
-                    count(verdict.name());
-                } else if (verdict != Standing.Verdict.NONE && host.departure == null) {
-                    host.departure =
-                            verdict == Standing.Verdict.REMOVED ? Departure.Cause.REMOVED : Departure.Cause.SUPERSEDED;
-                    host.forget(tick);
-                    count(verdict.name());
+        for (Host host : running) {
+            for (Host other : running) {
+                if (host.departure == null && other.departure == null) {
+                    judge(host, other, membersOn(host.side));
                 }
             }
         }
+    }
+
+    private void judge(Host host, Host other, List<Host> running) {
+        Standing own = standing(host, running);
+        if (own.hasQuorum()) {
+            elect(host.cluster, running);
+        }
+        Standing.Verdict verdict = own.judge(host.member, host.cluster.leader == host, standing(other, running));
+        switch (verdict) {
+            case NONE, LEFT_TO_LEADER -> {
+                return;
+            }
+            case PREVAILS -> {
+                host.cluster.generation = other.generation.next(0, host.cluster.id, false);
+                running.stream()
+                        .filter(host.cluster::hasVoter)
+                        .forEach(voter -> voter.generation = host.cluster.generation);
+            }
+            case SUPERSEDED, REMOVED -> {
+                host.departure =
+                        verdict == Standing.Verdict.REMOVED ? Departure.Cause.REMOVED : Departure.Cause.SUPERSEDED;
+                host.forget(tick);
+            }
+        }
+        count(verdict.name());
+    }
+
+    private List<Host> elect(EtcdCluster cluster, List<Host> running) {
+        List<Host> voters = running.stream().filter(cluster::hasVoter).toList();
+        if (!voters.contains(cluster.leader)) {
+            cluster.leader = voters.get(random.nextInt(voters.size()));
+            cluster.silentSince.clear();
+            cluster.steps = new RolloutSteps(healthPeriod);
+        }
+        return voters;
     }
 
     private List<Seat> observe(EtcdCluster cluster, List<Host> running) {
@@ -173,15 +197,10 @@ final class Site {
     }
 
     private void lead(EtcdCluster cluster, List<Host> running) {
-        List<Host> voters = running.stream().filter(cluster::hasVoter).toList();
+        List<Host> voters = elect(cluster, running);
         assertThat(voters.stream().anyMatch(host -> host.applied == cluster.writes.size()))
                 .as("the quorum has every acknowledged write")
                 .isTrue();
-        if (!voters.contains(cluster.leader)) {
-            cluster.leader = voters.get(random.nextInt(voters.size()));
-            cluster.silentSince.clear();
-            cluster.steps = new RolloutSteps(healthPeriod);
-        }
         cluster.writes.add(tick);
         for (Host host : running) {
             if (cluster.hasVoter(host)
