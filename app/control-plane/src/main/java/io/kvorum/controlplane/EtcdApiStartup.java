@@ -75,7 +75,12 @@ public final class EtcdApiStartup {
 
     public static EtcdServer start(EtcdServerConfig config, EmbeddedStore store) {
         var server = new EtcdServer(config, store, new SecureRandom());
-        server.start();
+        try {
+            server.start();
+        } catch (RuntimeException e) {
+            server.close(); // After an interrupt, the ports may be bound all the same.
+            throw e;
+        }
         return server;
     }
 

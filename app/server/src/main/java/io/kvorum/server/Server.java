@@ -145,7 +145,6 @@ final class Server implements AutoCloseable {
             return new ExternalDatastore(config, datastore, directory.guard(), parts, clock);
         }
         return new EmbeddedEtcd(config, directory.guard(), parts, clock, attempt, host)
-                .restartingWith(context.restart())
                 .holdingVersionWhile(() ->
                         context.installation().filter(Installation::isOnTrial).isPresent());
     }

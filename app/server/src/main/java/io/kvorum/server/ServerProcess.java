@@ -60,7 +60,7 @@ public final class ServerProcess implements RunningNode {
             try {
                 store.rejectStopped();
             } catch (OperatorError e) {
-                if (restartsAsSpare(e) || stopRequest.getCount() == 0) {
+                if (restartsToRejoin(store, e)) {
                     return;
                 }
                 MemberDamaged damage = store.damage().orElseThrow(() -> e);
@@ -105,7 +105,9 @@ public final class ServerProcess implements RunningNode {
             return next;
         } catch (RuntimeException e) {
             next.close();
-            var _ = restartsAsSpare(e);
+            if (restartsToRejoin(next.store(), e)) {
+                throw e;
+            }
             MemberDamaged damage = MemberDamaged.in(e).or(next.store()::damage).orElse(null);
             if (attempt.damage() != null || damage == null) {
                 throw e;
@@ -114,8 +116,12 @@ public final class ServerProcess implements RunningNode {
         }
     }
 
-    /** Records the end of this server's membership, if that is the failure. Returns true if the node then starts again, to wait as a spare. */
-    private boolean restartsAsSpare(RuntimeException failure) {
+    /** Records the end of this server's membership, if that is the failure. Returns true if the node then starts again, to rejoin or as a spare. */
+    private boolean restartsToRejoin(ServerStore store, RuntimeException failure) {
+        if (store.isSuperseded()) {
+            context.restart().accept("this server joins the successor of its cluster");
+            return true;
+        }
         FinalStop.Reason reason = FinalStop.reasonOf(failure).orElse(null);
         if (reason != FinalStop.Reason.REMOVED && reason != FinalStop.Reason.NOT_NEEDED) {
             return false;

@@ -42,7 +42,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,11 +64,11 @@ public final class EmbeddedEtcd implements ServerStore {
     private final HostRecord host;
     private StoreOrigin origin = StoreOrigin.DISK;
     private BooleanSupplier holdsVersion = () -> false;
-    private Consumer<String> restart = _ -> {};
     private @Nullable ServerJoin join;
     private @Nullable EmbeddedStore store;
     private @Nullable JRaftLog startedLog;
     private volatile long clusterId;
+    private volatile boolean isSuperseded;
     private @Nullable LeaderHandover handover;
 
     /** @param parts collects the started components */
@@ -91,12 +90,6 @@ public final class EmbeddedEtcd implements ServerStore {
     /** Keeps the cluster version from rising while this server may still roll back. */
     public EmbeddedEtcd holdingVersionWhile(BooleanSupplier condition) {
         holdsVersion = condition;
-        return this;
-    }
-
-    /** @param action restarts the node for the given reason, and must not block */
-    public EmbeddedEtcd restartingWith(Consumer<String> action) {
-        restart = action;
         return this;
     }
 
@@ -143,7 +136,7 @@ public final class EmbeddedEtcd implements ServerStore {
         MemberIdentity member = files.member().movedTo(opened.log().clusterId(), directory());
         clusterId = member.clusterId();
         String address = config.node().address();
-        SuccessionStartup succession = new SuccessionStartup(config, parts, store(), member, restart);
+        SuccessionStartup succession = new SuccessionStartup(config, parts, store(), member, () -> isSuperseded = true);
         succession.discover(files, opened.log());
         if (join != null) {
             join.takeIn(
@@ -301,6 +294,11 @@ public final class EmbeddedEtcd implements ServerStore {
     @Override
     public void onMemberStop(Runnable action) {
         store().onStop(action);
+    }
+
+    @Override
+    public boolean isSuperseded() {
+        return isSuperseded;
     }
 
     @Override

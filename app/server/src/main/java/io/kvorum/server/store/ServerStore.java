@@ -57,6 +57,11 @@ public interface ServerStore {
         return Optional.empty();
     }
 
+    /** Returns true if the datastore has stopped because a later cluster exists. */
+    default boolean isSuperseded() {
+        return false;
+    }
+
     /** @throws io.kvorum.model.OperatorError if the datastore has stopped and no longer serves reads */
     void rejectStopped();
 

@@ -22,7 +22,6 @@ import io.kvorum.supervisor.Route;
 import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,7 @@ final class SuccessionStartup {
     private final ShutdownStack parts;
     private final EmbeddedStore store;
     private final MemberIdentity member;
-    private final Consumer<String> restart;
+    private final Runnable onSuperseded;
 
     private @Nullable SuccessionWatch watch;
 
@@ -41,12 +40,12 @@ final class SuccessionStartup {
             ShutdownStack parts,
             EmbeddedStore store,
             MemberIdentity member,
-            Consumer<String> restart) {
+            Runnable onSuperseded) {
         this.config = config;
         this.parts = parts;
         this.store = store;
         this.member = member;
-        this.restart = restart;
+        this.onSuperseded = onSuperseded;
     }
 
     /** Returns the addresses at which a server finds its site, whichever hosts that has. */
@@ -78,7 +77,7 @@ final class SuccessionStartup {
                 Trust.forServers(certificates.serverAuthorities(), certificates.live(certificates.supervisor())));
         SuccessionWatch created = new SuccessionWatch(store, server, cause -> {
             if (cause == Departure.Cause.SUPERSEDED) {
-                restart.accept("this server joins the successor of its cluster");
+                onSuperseded.run();
             }
         });
         watch = parts.started("succession watch", created);

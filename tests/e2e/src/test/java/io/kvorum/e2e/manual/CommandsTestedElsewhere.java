@@ -131,6 +131,7 @@ final class CommandsTestedElsewhere {
                         "k3s site set backup-retention=30 etcd-snapshot-retention=10",
                         "k3s site set upgrade-channel=stable 'upgrade-window=Mon-Thu 02:00-05:00'")
                 .forEach(command -> reasons.put(command, "UnattendedSiteTest runs it, with other values"));
+        reasons.put("k3s site set ignore-backups-of=ID", "SiteSequencesTest runs it");
         reasons.put("k3s-install.sh", "names a copy of the install script");
         reasons.put("k3s site set coredns-pods=true", "CoreDnsTest uses the flag, and UnattendedSiteTest the command");
         reasons.put("dist/release --add DIRECTORY", "needs newer components than the package sources have");

@@ -44,7 +44,8 @@ class StolenHostTest {
             awaitLog(server, "node tunnel closed");
         }
         assertThat(cluster.kubectl("h2", "get", "nodes", "-o", "name")).doesNotContain("h3");
-
+        awaitLog("h3", "stopped this node's containers");
+        Await.until("the exit of the agent", LIMIT, () -> !cluster.isRunning("h3"));
         replaceAgent();
         restartWithoutQuorum();
         replaceCas();
@@ -53,7 +54,6 @@ class StolenHostTest {
     private void replaceAgent() {
         cluster.kvorum("h1", "token", "rotate");
         cluster.kvorum("h2", "node", "allow", "h3");
-        kill("h3");
         onAgent("rm " + AGENT + "/*.crt /etc/rancher/node/password");
         startAgent();
     }

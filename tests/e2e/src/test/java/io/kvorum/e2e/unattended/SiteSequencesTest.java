@@ -286,5 +286,8 @@ final class SiteSequencesTest {
         site.lab.powerOn("h6");
         site.await("h6", "kubectl create configmap returned", "created");
         assertThat(site.run("etcdctl member list")).isEqualTo(members);
+
+        site.run("k3s site set ignore-backups-of=$(k3s status | grep -o 'SiteNotRestored/[0-9a-f]*' | cut -d/ -f2)");
+        site.awaitHealthy();
     }
 }
