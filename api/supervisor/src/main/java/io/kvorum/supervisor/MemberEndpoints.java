@@ -46,7 +46,7 @@ public final class MemberEndpoints {
         String node = exchange.query().first("node").orElse("");
         boolean isWitness = exchange.query().first("witness").orElse("").equals("true");
         try {
-            ServerJson.respond(exchange, 200, new MemberList.Offer(members.isSeatVacant(node, isWitness)));
+            ServerJson.respond(exchange, 200, members.offerFor(node, isWitness));
         } catch (JoinRejected e) {
             throw e.response();
         }

@@ -22,8 +22,12 @@ public record MemberList(@JsonProperty("clusterID") String clusterId, List<Membe
     /** The HTTP status for a server that must wait as a spare. */
     public static final int SPARE_STATUS = 412;
 
-    /** The response to {@link #SEAT_PATH} for a server that would be admitted. */
-    public record Offer(boolean vacant) {}
+    /**
+     * The response to {@link #SEAT_PATH} for a server that would be admitted.
+     *
+     * @param known true if the cluster has a Node of that name
+     */
+    public record Offer(boolean vacant, boolean known) {}
 
     /** @param name empty while the member is joining */
     public record Member(

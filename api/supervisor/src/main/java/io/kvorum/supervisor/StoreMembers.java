@@ -31,11 +31,11 @@ public interface StoreMembers {
     List<StoreMember> join(String nodeName, StoreMember newcomer);
 
     /**
-     * Returns false if a new server of this node would replace a member.
+     * Describes the seat that a new server of this node would get.
      *
      * @throws JoinRejected unless it would be admitted now
      */
-    boolean isSeatVacant(String nodeName, boolean isWitness);
+    MemberList.Offer offerFor(String nodeName, boolean isWitness);
 
     /** Thrown when a server's join is rejected. */
     final class JoinRejected extends RuntimeException {

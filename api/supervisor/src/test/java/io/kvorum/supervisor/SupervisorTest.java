@@ -137,8 +137,8 @@ class SupervisorTest {
 
     private final class Members implements StoreMembers {
         @Override
-        public boolean isSeatVacant(String nodeName, boolean isWitness) {
-            return true;
+        public MemberList.Offer offerFor(String nodeName, boolean isWitness) {
+            return new MemberList.Offer(true, false);
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.engine.member.Members;
 import io.kvorum.raft.MemberId;
 import io.kvorum.store.StoreException;
+import io.kvorum.supervisor.MemberList;
 import io.kvorum.supervisor.StoreMembers;
 import io.kvorum.supervisor.StoreMembers.JoinRejected;
 import io.kvorum.supervisor.StoreMembers.StoreMember;
@@ -131,9 +132,11 @@ public final class EtcdMemberManager implements StoreMembers {
     }
 
     @Override
-    public boolean isSeatVacant(String nodeName, boolean isWitness) {
+    public MemberList.Offer offerFor(String nodeName, boolean isWitness) {
         try {
-            return seats.requireSeat(nodeName, isWitness) == ReplacementPolicy.Opening.VACANT;
+            return new MemberList.Offer(
+                    seats.requireSeat(nodeName, isWitness) == ReplacementPolicy.Opening.VACANT,
+                    seats.hasNode(nodeName));
         } catch (StoreException e) {
             throw new JoinRejected("it has no quorum", false);
         }

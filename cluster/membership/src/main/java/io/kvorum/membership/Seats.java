@@ -3,8 +3,12 @@ package io.kvorum.membership;
 import io.kvorum.engine.EmbeddedStore;
 import io.kvorum.engine.member.ClusterMember;
 import io.kvorum.engine.member.Members;
+import io.kvorum.model.Key;
+import io.kvorum.model.KeyRange;
 import io.kvorum.model.task.BoundedCall;
+import io.kvorum.mvcc.Operation;
 import io.kvorum.raft.MemberId;
+import io.kvorum.store.Consistency;
 import io.kvorum.supervisor.StoreMembers.JoinRejected;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,6 +83,11 @@ public final class Seats {
             throw JoinRejected.ofSpare();
         }
         return opening;
+    }
+
+    boolean hasNode(String name) {
+        var range = new Operation.Range(KeyRange.single(Key.of("/registry/minions/" + name)));
+        return !store.range(range, Consistency.SERIALIZABLE).answer().items().isEmpty();
     }
 
     /** Call it before the member is added. See {@link #requireSeat}. */

@@ -15,11 +15,20 @@ public final class SpareWait {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
     private final ReplacementPolicy policy;
-    private final boolean wasRemoved;
+    private final Past past;
     private final Runnable onSpare;
     private final Consumer<String> onWait;
 
     private boolean isSpare;
+
+    /** The host's earlier part in the site. */
+    public enum Past {
+        NONE,
+        /** It lets the other spares go first. */
+        REMOVED,
+        /** It joins at once only if the successor has its Node, because the vacant seats belong to the servers that have one. */
+        SUPERSEDED
+    }
 
     /** The state of the cluster. */
     private enum Answer {
@@ -34,10 +43,10 @@ public final class SpareWait {
      * @param onSpare runs once, when it is clear that the host does not join at once
      * @param onWait receives the host's state, repeatedly
      */
-    public SpareWait(ReplacementPolicy policy, boolean wasRemoved, Runnable onSpare, Consumer<String> onWait) {
+    public SpareWait(ReplacementPolicy policy, Past past, Runnable onSpare, Consumer<String> onWait) {
         this.onSpare = onSpare;
         this.policy = policy;
-        this.wasRemoved = wasRemoved;
+        this.past = past;
         this.onWait = onWait;
     }
 
@@ -50,6 +59,7 @@ public final class SpareWait {
 
     /** Returns true when the host should join, and false after a pause if no server responds. There is no timeout. */
     public boolean await(JoinSettings settings, String node) throws InterruptedException {
+        boolean wasRemoved = past == Past.REMOVED;
         if (wasRemoved) {
             becomeSpare();
         }
@@ -81,18 +91,29 @@ public final class SpareWait {
             try {
                 ServerClient client =
                         TrustedCluster.find(server.getKey(), server.getValue()).client();
-                return client.get(path, MemberList.Offer.class).vacant() ? Answer.VACANT : Answer.OCCUPIED;
+                MemberList.Offer offer = client.get(path, MemberList.Offer.class);
+                if (past == Past.SUPERSEDED && !offer.known()) {
+                    becomeSpare();
+                }
+                return offer.vacant() ? Answer.VACANT : Answer.OCCUPIED;
             } catch (ServerRequestFailed e) {
                 if (e.status() == MemberList.SPARE_STATUS) {
                     becomeSpare();
                     onWait.accept(
-                            "this host is a spare. It takes the place of a server that fails, and may be on or off until then");
+                            settings.isOfWitness()
+                                    ? "this witness joins when the site has an even number of servers and no witness that runs"
+                                    : "this host is a spare. It takes the place of a server that fails, and may be on or off until then");
                     return Answer.TAKEN;
                 }
                 if (e.status() == 404 || (e.isPermanent() && !isSpare)) { // The join decides, or reports the error.
                     return Answer.VACANT;
                 }
-                refusal = e.isRejection() && refusal.isEmpty() ? e.reason() : refusal;
+                if (e.isRejection() && refusal.isEmpty()) {
+                    refusal = TrustedCluster.isOfOtherCluster(e)
+                            ? server.getKey()
+                                    + " belongs to another cluster; to join that, uninstall this host and install it again"
+                            : e.reason();
+                }
             }
         }
         onWait.accept("%s for its cluster: %s"

@@ -23,6 +23,8 @@ import java.util.Optional;
  * @param authorityPem the content of {@code /cacerts}
  */
 public record TrustedCluster(URI server, ServerToken token, String authorityPem) {
+    private static final String OTHER_CLUSTER = "the token is not for the cluster at ";
+
     /**
      * Fetches the cluster's CA and verifies it against the token.
      *
@@ -34,11 +36,15 @@ public record TrustedCluster(URI server, ServerToken token, String authorityPem)
         if (token.caHash() != null && !token.caHash().equalsIgnoreCase(hash)) {
             throw new ServerRequestFailed(
                     403,
-                    "the token is not for the cluster at %s: ".formatted(server),
+                    OTHER_CLUSTER + server + ": ",
                     "the token's CA hash is %s, but the server's is %s. ".formatted(token.caHash(), hash)
                             + "Copy the token again from server/token on a server of the intended cluster, or correct the address");
         }
         return new TrustedCluster(server, new ServerToken(hash, token.user(), token.password()), authorityPem);
+    }
+
+    static boolean isOfOtherCluster(ServerRequestFailed failure) {
+        return String.valueOf(failure.getMessage()).startsWith(OTHER_CLUSTER);
     }
 
     /** Fetches {@code /cacerts} from a server that is not trusted yet. */

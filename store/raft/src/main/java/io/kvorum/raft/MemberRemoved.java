@@ -3,8 +3,6 @@ package io.kvorum.raft;
 /** This member was removed from its cluster. Its log and state are stale and receive no more updates. */
 public final class MemberRemoved extends RuntimeException {
     public MemberRemoved(MemberId member) {
-        super(("member %s was removed from its cluster and no longer serves requests; to add this server again, "
-                        + "delete its data directory and join it as a new member")
-                .formatted(member));
+        super("member %s was removed from its cluster and no longer serves requests".formatted(member));
     }
 }

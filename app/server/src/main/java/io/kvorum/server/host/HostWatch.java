@@ -140,7 +140,7 @@ public final class HostWatch implements AutoCloseable {
 
     /** Requests a restart, which also interrupts a start. Does not block, and any thread may call it. */
     public void restart(String reason) {
-        LOG.atWarn().addKeyValue("reason", reason).log("restarting the node; containers keep running");
+        LOG.atWarn().addKeyValue("reason", reason).log("restarting the node");
         restart.run();
     }
 

@@ -109,9 +109,10 @@ public final class SiteEntry {
             }
         };
         // An administrator who has deleted the member wants the server to rejoin.
-        boolean wasRemoved = !hasDeparted(config, Departure.Cause.SUPERSEDED)
-                && config.readHistory().data().isEtcdMember();
-        var wait = new SpareWait(config.site().replacement(), wasRemoved, teardown, this::report);
+        SpareWait.Past past = !config.readHistory().data().isEtcdMember()
+                ? SpareWait.Past.NONE
+                : hasDeparted(config, Departure.Cause.SUPERSEDED) ? SpareWait.Past.SUPERSEDED : SpareWait.Past.REMOVED;
+        var wait = new SpareWait(config.site().replacement(), past, teardown, this::report);
         while (!wait.await(Rejoin.settings(config), config.node().name())) {
             LOG.atDebug().log("no server responds to this spare");
         }
@@ -119,7 +120,11 @@ public final class SiteEntry {
     }
 
     private Settings enter(ServerConfig config) throws InterruptedException {
-        var wait = new SpareWait(config.site().replacement(), hasLeft(config), () -> {}, this::report);
+        var wait = new SpareWait(
+                config.site().replacement(),
+                hasLeft(config) ? SpareWait.Past.REMOVED : SpareWait.Past.NONE,
+                () -> {},
+                this::report);
         while (true) {
             Settings settings =
                     config.site().expectedServers() > 0 && !config.cluster().joins()
@@ -204,8 +209,9 @@ public final class SiteEntry {
     }
 
     private void reportJoin(ServerConfig config) {
-        report("joining the cluster; to replace a failed server, it waits until that has been unreachable for %d s"
-                .formatted(config.site().replacement().after().toSeconds()));
+        report(
+                "joining the cluster; only if it replaces a failed server, it waits until that has been unreachable for %d s"
+                        .formatted(config.site().replacement().after().toSeconds()));
     }
 
     private void report(String status) {

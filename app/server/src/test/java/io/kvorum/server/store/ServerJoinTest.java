@@ -28,6 +28,7 @@ import io.kvorum.supervisor.ClusterApi;
 import io.kvorum.supervisor.ClusterSettings;
 import io.kvorum.supervisor.JoinTokens;
 import io.kvorum.supervisor.MemberEndpoints;
+import io.kvorum.supervisor.MemberList;
 import io.kvorum.supervisor.ServingNames;
 import io.kvorum.supervisor.StoreMembers;
 import io.kvorum.supervisor.StoreMembers.JoinRejected;
@@ -103,8 +104,8 @@ class ServerJoinTest {
 
     private static final class NoJoins implements StoreMembers {
         @Override
-        public boolean isSeatVacant(String nodeName, boolean isWitness) {
-            return true;
+        public MemberList.Offer offerFor(String nodeName, boolean isWitness) {
+            return new MemberList.Offer(true, false);
         }
 
         @Override

@@ -185,6 +185,9 @@ public final class SiteFormation {
         if (!own.candidate().isEmpty() && !own.isFor(own)) {
             return "another new host to create the cluster at " + config.site();
         }
+        if (election.hosts() >= config.expected() && !hearsOtherToken()) {
+            return "the votes of the other new hosts";
+        }
         return "a cluster at %s, or for %d new hosts with the same token and virtual IP; it sees %d, including itself. %s"
                 .formatted(
                         config.site(),

@@ -58,7 +58,8 @@ final class ReleaseChangeTest {
                 Map.of("a", NodeReport.of(State.PREPARING, "unpacking")),
                 List.of(),
                 "",
-                isRejected);
+                isRejected,
+                List.of());
     }
 
     @ParameterizedTest

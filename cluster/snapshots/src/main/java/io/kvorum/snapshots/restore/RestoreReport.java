@@ -29,7 +29,7 @@ public final class RestoreReport {
 
     private static final String NODE_STEPS = """
             Their pods receive no traffic until they report back, and are replaced 20 s after this server starts, unless a volume prevents it.
-              A server rejoins when you delete its server/db/etcd directory and start it. A running agent reconnects by itself.
+              Servers and running agents rejoin by themselves; see docs/operating/recovery.md#rejoining-a-server.
               If they do not know this server's address, set their --server to it.
               If a host is permanently off and you do not restore its volumes, run: kubectl delete node NAME""";
     private static final String VOLUME_STEPS = """

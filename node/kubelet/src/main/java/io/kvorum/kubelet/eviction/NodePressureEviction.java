@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,7 @@ public final class NodePressureEviction {
     private final EvictionSettings settings;
     private final Parts parts;
     private Optional<Leaving> leaving = Optional.empty();
+    private String lastEvicted = "";
     private boolean isHelplessTold;
 
     /** An evicted pod that is terminating. */
@@ -120,8 +122,12 @@ public final class NodePressureEviction {
 
     /** Returns false if the shortage continues and no pod was evicted. */
     private boolean evictOne(Shortage shortage, Instant now) {
-        List<Pod> pods =
-                parts.pods().get().stream().filter(PodUsage::isEvictable).toList();
+        boolean isMemory = shortage.signal() == EvictionSignal.MEMORY;
+        Predicate<Pod> mayHoldMemory =
+                pod -> isMemory && pod.getMetadata().getUid().equals(lastEvicted);
+        List<Pod> pods = parts.pods().get().stream()
+                .filter(mayHoldMemory.or(PodUsage::isEvictable))
+                .toList();
         List<PodUsage> order = worthEvicting(shortage, parts.usage().of(shortage.signal(), pods)).stream()
                 .sorted(PodUsage.FIRST_TO_GO)
                 .toList();
@@ -131,10 +137,18 @@ public final class NodePressureEviction {
         }
         for (PodUsage usage : order) {
             Pod pod = usage.pod();
+            // A host that is out of memory can take minutes to end a pod, and to free its memory volumes.
+            if (mayHoldMemory.test(pod)) {
+                if (usage.used() >= shortage.missing()) {
+                    return true;
+                }
+                continue;
+            }
             String message = message(shortage, usage);
             if (parts.evictor().evict(pod, grace(shortage, pod), message)) {
                 parts.onEviction().accept(pod, shortage.signal().resource());
                 parts.evictions().increment(shortage.signal().text());
+                lastEvicted = pod.getMetadata().getUid();
                 leaving = Optional.of(new Leaving(pod.getMetadata().getUid(), now.plus(LONGEST_END)));
                 LOG.atWarn()
                         .addKeyValue(

@@ -123,6 +123,21 @@ class NodePressureEvictionTest {
     }
 
     @Test
+    void noNeighbourIsEvictedWhileTheEvictedPodStillHoldsTheMissingMemory() {
+        pod("cache", 0, 0, 1200);
+        pod("till", 0, 0, 60);
+        pressure = shortOf(EvictionSignal.MEMORY, Optional.empty());
+        eviction.step(START);
+        pods.set(0, ended(pods.getFirst()));
+        eviction.step(START.plusSeconds(120));
+        assertThat(acts).singleElement().asString().startsWith("cache ");
+
+        used.put("cache", 0L);
+        eviction.step(START.plusSeconds(130));
+        assertThat(acts).last().asString().startsWith("till ");
+    }
+
+    @Test
     void aSoftThresholdGrantsAGracePeriod() {
         pod("a", 0, 64, 230);
         pressure = shortOf(EvictionSignal.MEMORY, Optional.of(Duration.ofMinutes(1)));
