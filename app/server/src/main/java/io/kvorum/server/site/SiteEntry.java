@@ -109,9 +109,11 @@ public final class SiteEntry {
             }
         };
         // An administrator who has deleted the member wants the server to rejoin.
-        SpareWait.Past past = !config.readHistory().data().isEtcdMember()
+        boolean isSuperseded = hasDeparted(config, Departure.Cause.SUPERSEDED);
+        // A server without a kubelet has no Node by which the successor could know it.
+        SpareWait.Past past = !config.readHistory().data().isEtcdMember() || (isSuperseded && !config.runsAgent())
                 ? SpareWait.Past.NONE
-                : hasDeparted(config, Departure.Cause.SUPERSEDED) ? SpareWait.Past.SUPERSEDED : SpareWait.Past.REMOVED;
+                : isSuperseded ? SpareWait.Past.SUPERSEDED : SpareWait.Past.REMOVED;
         var wait = new SpareWait(config.site().replacement(), past, teardown, this::report);
         while (!wait.await(Rejoin.settings(config), config.node().name())) {
             LOG.atDebug().log("no server responds to this spare");
