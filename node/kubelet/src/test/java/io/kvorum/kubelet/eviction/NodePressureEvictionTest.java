@@ -156,6 +156,7 @@ class NodePressureEvictionTest {
         assertThat(acts).hasSize(1);
 
         pods.set(0, ended(pods.get(0)));
+        used.put("a", 0L);
         eviction.step(START.plusSeconds(20));
         assertThat(acts).hasSize(2).last().asString().startsWith("b ");
     }
