@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /** The cause of an {@link OperatorError} with which a node leaves its cluster. Unlike after any other stop, its pods must not keep running. */
 public final class FinalStop extends RuntimeException {
-    /** Why the node leaves. */
+    /** The reason for which the node leaves. */
     public enum Reason {
         REMOVED,
         /** The site has all of its servers. */

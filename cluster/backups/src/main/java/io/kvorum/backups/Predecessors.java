@@ -95,9 +95,8 @@ record Predecessors(BackupContext context, BackupTarget target) {
         if (record().peek().keys().containsAll(keys)) {
             return;
         }
-        boolean opens;
+        boolean opens = false;
         try (OpenTarget opened = context.targets().open(target)) {
-            opens = false;
             for (Location location : opened.locations()) {
                 opens |= location.server()
                                 .equals(target.isS3() ? "" : context.server().name())

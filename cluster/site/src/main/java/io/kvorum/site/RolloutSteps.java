@@ -67,7 +67,7 @@ public final class RolloutSteps {
             boolean isWindowOpen,
             Duration now) {
         Rollout next = advance(rollout, worse(rollout, problems, workloads), isWindowOpen, now);
-        // A node of the previous release drops the list when it writes the record.
+        // The first step records the workloads, and a later one only if the record has none.
         return next.phase() == Phase.SWITCHING && next.workloads().isEmpty()
                 ? next.watching(workloads.stream()
                         .filter(WorkloadVersion::isAvailable)

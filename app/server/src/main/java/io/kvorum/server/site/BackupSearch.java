@@ -35,7 +35,7 @@ final class BackupSearch implements AutoCloseable {
     private final ServerConfig config;
     private final String token;
     private final RestoreRules rules;
-    private final Targets.Host host;
+
     private final List<TargetSurvey> surveys;
     private final BackgroundTask task;
 
@@ -49,7 +49,7 @@ final class BackupSearch implements AutoCloseable {
         this.config = config;
         this.token = token;
         this.rules = new RestoreRules(knowsCluster);
-        this.host = Targets.Host.reading(
+        var host = Targets.Host.reading(
                 config.serverDirectory(),
                 KubeletStartup.bundledPrograms(),
                 NodeFile.BACKUP.in(config.dataDir()).resolve("tmp"));

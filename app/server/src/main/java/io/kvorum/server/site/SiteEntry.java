@@ -108,17 +108,23 @@ public final class SiteEntry {
                 NodeTeardown.run(config.dataDir());
             }
         };
-        // An administrator who has deleted the member wants the server to rejoin.
-        boolean isSuperseded = hasDeparted(config, Departure.Cause.SUPERSEDED);
-        // A server without a kubelet has no Node by which the successor could know it.
-        SpareWait.Past past = !config.readHistory().data().isEtcdMember() || (isSuperseded && !config.runsAgent())
-                ? SpareWait.Past.NONE
-                : isSuperseded ? SpareWait.Past.SUPERSEDED : SpareWait.Past.REMOVED;
-        var wait = new SpareWait(config.site().replacement(), past, teardown, this::report);
+        var wait = new SpareWait(config.site().replacement(), pastOf(config), teardown, this::report);
         while (!wait.await(Rejoin.settings(config), config.node().name())) {
             LOG.atDebug().log("no server responds to this spare");
         }
         reportJoin(config);
+    }
+
+    private static SpareWait.Past pastOf(ServerConfig config) {
+        // An administrator who has deleted the member wants the server to rejoin.
+        if (!config.readHistory().data().isEtcdMember()) {
+            return SpareWait.Past.NONE;
+        }
+        if (!hasDeparted(config, Departure.Cause.SUPERSEDED)) {
+            return SpareWait.Past.REMOVED;
+        }
+        // A server without a kubelet has no Node by which the successor could know it.
+        return config.runsAgent() ? SpareWait.Past.SUPERSEDED : SpareWait.Past.NONE;
     }
 
     private Settings enter(ServerConfig config) throws InterruptedException {
@@ -144,11 +150,10 @@ public final class SiteEntry {
                 return settings;
             }
             // A spare inherits when it joins, because the values may change while it waits.
-            if (waitsForSeat(joining)
-                    && !wait.await(joining.joinSettings(), joining.node().name())) {
-                continue;
-            }
             if (waitsForSeat(joining)) {
+                if (!wait.await(joining.joinSettings(), joining.node().name())) {
+                    continue;
+                }
                 reportJoin(joining);
             }
             return joining.roles().isWitness() ? settings : inherit(joining, settings);

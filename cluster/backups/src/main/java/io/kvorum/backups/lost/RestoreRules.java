@@ -25,7 +25,7 @@ public record RestoreRules(boolean knowsCluster) {
 
     private static final Duration SPARE_WAIT = Duration.ofMinutes(5);
 
-    /** What one target shows. */
+    /** The result of a look into one target. */
     public sealed interface Sighting {}
 
     /** It has no backup of this site. */
@@ -39,7 +39,7 @@ public record RestoreRules(boolean knowsCluster) {
     /** @param isAttached true for a disk of this host */
     public record Found(BackupTarget target, BackupManifest backup, boolean isAttached) implements Sighting {}
 
-    /** What the host does. */
+    /** The host's next action. */
     public sealed interface Decision {}
 
     public record Create() implements Decision {}

@@ -45,7 +45,7 @@ public final class SiteFormation {
             Supplier<Finding> backups) {}
 
     /**
-     * What this host has found in its backup targets.
+     * The result of this host's search of its backup targets.
      *
      * @param backup see {@link Vote#backup}
      * @param awaited what it waits for, if it is undecided

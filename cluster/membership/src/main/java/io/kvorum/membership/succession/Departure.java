@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param server the URL of the server from which it has learned that; empty if it is unknown
  */
 public record Departure(Cause cause, String member, String server) {
-    /** Why the member has left. */
+    /** The reason for which the member has left. */
     public enum Cause {
         SUPERSEDED,
         REMOVED,
